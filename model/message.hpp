@@ -14,6 +14,7 @@
 #include <array>
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -52,6 +53,9 @@ enum class Purpose : std::uint8_t { foreground, repair, membership, consensus };
 inline constexpr std::size_t kPurposeCount = 4;
 [[nodiscard]] std::string_view to_name(Purpose purpose);
 
+struct Record;  // model/record.hpp
+using RecordVisitor = std::function<void(const Record&)>;
+
 struct MessageSpec {
   MessageKind kind;
   std::string_view name;  // the struct's name: `AppendEntries`
@@ -60,6 +64,8 @@ struct MessageSpec {
   std::optional<std::string> (*describe)(ByteView body) = nullptr;
   // Of a kind whose messages have names of their own, which people see instead of `name`.
   std::string (*name_of)(ByteView body) = nullptr;
+  // Shows the records that a message of Channel::sync carries, for the ledger of a comparison.
+  void (*visit_records)(ByteView body, const RecordVisitor& visit) = nullptr;
 };
 
 // Every kind that is linked in, ordered by kind. Filled before main, constant from then on.
@@ -94,6 +100,30 @@ namespace message_detail {
 inline constexpr std::size_t kUsualHeadBytes = 3;
 // Fills in the checksum of a frame in the first format that has such a head.
 void seal(Writer& writer);
+
+// An archive that finds the records among the fields of a message, however they are nested.
+struct RecordFinder {
+  const RecordVisitor& visit;
+
+  template <class T>
+  RecordFinder& operator()(std::string_view name, const T& value) {
+    using namespace wire_detail;
+    if constexpr (std::same_as<T, Record>) {
+      visit(value);
+    } else if constexpr (IsOptional<T>::value || IsPointer<T>::value) {
+      if (value) (*this)(name, *value);
+    } else if constexpr (IsVector<T>::value) {
+      for (const auto& item : value) (*this)(name, item);
+    } else if constexpr (IsMap<T>::value) {
+      for (const auto& item : value) (*this)(name, item.second);
+    } else if constexpr (IsVariant<T>::value) {
+      std::visit([&](const auto& item) { (*this)(name, item); }, value);
+    } else if constexpr (Described<const T>) {
+      T::fields(*this, value);
+    }
+    return *this;
+  }
+};
 }  // namespace message_detail
 
 // The frame of the message in the first format, in place of what the writer held.
@@ -123,9 +153,16 @@ template <class M>
   return describe(*message);
 }
 
+template <class M>
+void visit_records_in([[maybe_unused]] ByteView body, [[maybe_unused]] const RecordVisitor& visit) {
+  if constexpr (M::kind.channel() == Channel::sync)
+    message_detail::RecordFinder{visit}("", decode<M>(body));
+}
+
 }  // namespace rejoin
 
 // In the .cpp of the component that owns the message, once per type, inside namespace rejoin.
-#define REGISTER_MESSAGE(Type, purpose)           \
-  [[maybe_unused]] const bool registered_##Type = \
-      ::rejoin::register_message({Type::kind, #Type, purpose, &::rejoin::describe_body<Type>})
+#define REGISTER_MESSAGE(Type, purpose)                                                       \
+  [[maybe_unused]] const bool registered_##Type =                                             \
+      ::rejoin::register_message({Type::kind, #Type, purpose, &::rejoin::describe_body<Type>, \
+                                  nullptr, &::rejoin::visit_records_in<Type>})

@@ -124,11 +124,11 @@ rejoin_test("oracles/procedures: reports on thousands of timelines agree with it
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 401..6000)
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default
   TARGETS rejoin PACKAGES git COMMAND python3 -B ${here}/e2e/released/released.py ${rejoin})
-foreach(subject racing whole_cost)
+foreach(subject racing whole_cost artefacts calculated)
   rejoin_test("e2e/compare: ${subject}" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()
-foreach(subject recommendations service)
+foreach(subject recommendations service incidents)
   rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()
@@ -141,6 +141,8 @@ rejoin_test("e2e/cluster: staleness over time follows the WARS model" TIER exten
 rejoin_test("e2e/cluster: the published results are reproduced" TIER extended TARGETS rejoin
   COMMAND ${here}/e2e/cluster/published.sh ${rejoin})
 
+rejoin_test("e2e/cli: every example of --help works" TIER extended TARGETS rejoin rejoin-hunt
+  STEPS playground COMMAND python3 -B ${here}/e2e/cli/help_examples.py ${rejoin})
 rejoin_test("e2e/strategies: sync handlers in Python" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/strategies/handlers.py ${rejoin} Python)
 rejoin_test("e2e/strategies: the starter in Go" TIER extended TARGETS rejoin PACKAGES ${go}

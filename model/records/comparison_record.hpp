@@ -61,7 +61,7 @@ struct Goal {
 struct BrokenInvariant {
   std::string invariant;
   bool promised = false;
-  bool is_listed = false;  // in the `check` of the file
+  bool is_listed = false;  // in the `check` of the file, which does not expect it
   friend bool operator==(const BrokenInvariant&, const BrokenInvariant&) = default;
   REJOIN_FIELDS(invariant, promised, is_listed)
 };
@@ -100,10 +100,18 @@ struct ComparedRun {
   std::uint64_t promises = 0;          // invariants that were promised, with their conditions met
   std::uint64_t promises_checked = 0;  // those of them that checked something
   CostDetails details{};
+  Duration late_period{};      // of periodic passes that are further apart than the run may wait
+  bool is_replayable = false;  // it is short enough for an analysis of causes
+  // Only of a run that disqualifies its candidate: the invariant, and the cause as `run` gives it.
+  std::string explained{};
+  std::string why{};
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
   REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,
-                promises_checked, details)
+                promises_checked, details, late_period, is_replayable, explained, why)
 };
+
+// The field that chooses one of the `incidents` of a file. A comparison varies it.
+inline constexpr const char* kIncidentPath = "incident";
 
 // A value of the scenario that was varied.
 struct VariedPath {
@@ -128,7 +136,7 @@ struct Confirmation {
 };
 
 // Increases when the definition of a metric is corrected.
-inline constexpr int kMetricsVersion = 3;
+inline constexpr int kMetricsVersion = 4;
 
 // What an earlier comparison of the same scenario left, to compare with.
 struct ComparisonBaseline {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "model/fields.hpp"
+#include "model/records/ledger.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -21,17 +22,25 @@ struct CostDetails {
   Metrics without_passes{};
   // Clauses for a report. Each is empty if it does not apply.
   std::string dropped_hints{};    // `hints are kept for 3h; the outage is 6h`
-  std::string needless_repair{};  // `only 2% of the records that it fetched were needed`
+  std::string needless_repair{};  // not set; `ledgers` has the needless data
   std::string missed_rate{};      // of the first workload whose clients fell behind
   // Those that became due while their client waited for an operation that failed.
   std::int64_t held_up_operations = 0;
   // Clients kept running into timeouts. A scaled run then overstates the load that they bring.
   bool has_blocked_clients = false;
   Duration time_error{};  // by which a scaled run may overstate the time of a repair
+  // By metric, for those that count traffic. Only their proportions matter.
+  std::map<std::string, Ledger> ledgers{};
+  // Keys of which a copy is stale or missing at the end, and the deleted ones among them.
+  std::int64_t unrepaired_keys = 0;
+  std::int64_t undeleted_keys = 0;
+  bool is_repaired_by_pass = false;  // the last stale copy had to wait for a periodic pass
+  std::string dropped_tombstones{};  // `tombstones are kept for 1m; the outage is 4m`
 
   friend bool operator==(const CostDetails&, const CostDetails&) = default;
   REJOIN_FIELDS(latencies_with_failures, without_passes, dropped_hints, needless_repair,
-                missed_rate, held_up_operations, has_blocked_clients, time_error)
+                missed_rate, held_up_operations, has_blocked_clients, time_error, ledgers,
+                unrepaired_keys, undeleted_keys, is_repaired_by_pass, dropped_tombstones)
 };
 
 }  // namespace rejoin

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <map>
+#include <tuple>
 
 namespace rejoin {
 
@@ -32,9 +33,10 @@ const RankedCandidate* Recommendation::qualifying(std::size_t place) const {
 }
 
 std::vector<std::string> Recommendation::winners() const {
-  std::map<std::pair<std::size_t, std::size_t>, std::string> ordered;
+  std::map<std::tuple<std::int64_t, std::size_t, std::size_t>, std::string> ordered;
   for (const RankedCandidate& each : candidates) {
-    if (each.rank <= CandidateRank::tied) ordered[{each.strategy, each.cell}] = each.name;
+    if (each.rank <= CandidateRank::tied)
+      ordered[{each.tie_cost.value_or(INT64_MAX), each.strategy, each.cell}] = each.name;
   }
   std::vector<std::string> out;
   out.reserve(ordered.size());

@@ -6,20 +6,21 @@
 // Invariants:
 // 1. Conditions are never pooled.
 // 2. A candidate qualifies only if all its runs are valid, keep its guarantees and the `check`, and
-// meet every
-//    requirement. One bad seed disqualifies it. If it has a run at full size, that run must be
-//    valid too, and it alone decides whether the limits are met.
+//    meet every requirement. One bad seed disqualifies it. If it has a run at full size, that run
+//    must be valid too, and it alone decides whether the limits are met.
 // 3. The qualifying candidate with the least median cost is the best. Another one is tied with it
-//    unless the sign test over their paired seeds says that it costs more.
+//    unless the sign test over their paired seeds says that it costs more. Candidates within 1% of
+//    the least cost are always tied, and are ordered by their repair and upkeep.
 // 4. If the estimate of a candidate is refuted, its cost at full size ranks it instead.
-// 5. Failing is no way to win. A candidate that serves clearly fewer operations than another one
-// that
-//    qualifies is disqualified, and in a latency, a failed operation counts as infinitely slow.
+// 5. Failing is no way to win. A candidate that serves clearly fewer operations than a qualifying
+//    one is disqualified, and in a latency, a failed operation counts as infinitely slow.
+// 6. With several incidents, a candidate must qualify in each, and its cost is their mean.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,6 +51,7 @@ struct Defeat {
   std::int64_t best = 0;
   std::uint64_t seeds = 0;  // that it concerns; 0: all
   bool is_at_full_size = false;
+  std::uint64_t witness = 0;  // the index of the first seed that disqualifies it in this way
 };
 [[nodiscard]] std::string_view to_name(Defeat::Kind kind);
 
@@ -79,6 +81,15 @@ struct RankedCandidate {
   }
   // Why its scaled runs cannot decide its rank, as a clause. A run at full size then does.
   std::string doubt{};
+  // Its result in each of Recommendations::incidents. `cell` and `defeat` are then those of the
+  // first incident that disqualifies it.
+  std::vector<RankedCandidate> incidents{};
+  std::optional<std::int64_t> tie_cost{};  // outage_day_bytes, if that orders a tie
+
+  // Those results, or the candidate itself if the question has no incidents.
+  [[nodiscard]] std::span<const RankedCandidate> parts() const {
+    return incidents.empty() ? std::span(this, 1) : std::span(incidents);
+  }
 };
 
 struct Recommendation {
@@ -88,7 +99,7 @@ struct Recommendation {
   // Null if none qualifies.
   [[nodiscard]] const RankedCandidate* best() const { return qualifying(0); }
   [[nodiscard]] const RankedCandidate* runner_up() const { return qualifying(1); }
-  // The best and those tied with it, in the order of the comparison.
+  // The best and those tied with it, by their `tie_cost` or in the order of the comparison.
   [[nodiscard]] std::vector<std::string> winners() const;
 
  private:
@@ -101,6 +112,7 @@ struct Recommendations {
   std::vector<Recommendation> conditions;
   std::uint32_t scale = 1;  // above 1, costs are estimates
   bool is_ordered = false;  // there is one path, and its values are quantities
+  std::vector<std::string> incidents{};
 };
 
 }  // namespace rejoin

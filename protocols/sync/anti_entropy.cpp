@@ -275,12 +275,14 @@ std::vector<Condition> comparison_conditions(bool refuses_none) {
   out.push_back(condition::covering_sources());
   out.push_back(condition::majority());
   out.push_back(condition::synced_writes());
-  out.push_back(
-      {.name = "pull",
-       .says = "direction is pull or both",
-       .met = [](const Terms& /*terms*/,
-                 const Params& params) { return params.get<std::string>("direction") != "push"; },
-       .promises = {"acknowledged-writes-survive", "no-stale-read-after-repair"}});
+  out.push_back({.name = "pull",
+                 .says = "direction is pull or both",
+                 .met =
+                     [](const Terms& /*terms*/, const Params& params) {
+                       const auto& direction = params.get<std::string>("direction");
+                       return direction == "pull" || direction == "both";
+                     },
+                 .promises = {"acknowledged-writes-survive", "no-stale-read-after-repair"}});
   out.push_back(condition::on_return());
   out.push_back(condition::tombstones());
   out.push_back(condition::latest_shown());

@@ -1,5 +1,5 @@
-// Presets: a name for the composition that a known system runs with, at its defaults. One .cpp each
-// in presets/, with one registration.
+// Presets: a name for a composition, such as that of a known system at its defaults. One .cpp each
+// in presets/, with one registration. A mechanism of the same name hides the preset.
 //
 // A preset is named where mechanisms are, and stands for those of its `sync`. Whatever else it says
 // (versions, tombstones, levels of clients, ...) goes for what the scenario leaves open.

@@ -530,7 +530,8 @@ void RepairQueue::complete(PartitionId partition) {
   const PassEnd end = at->second.is_short ? PassEnd::incomplete : PassEnd::complete;
   fact::RepairCompleted fact{partition, at->second.records, at->second.changed, started,
                              claims,    at->second.rounds};
-  if (request.transfer.pull) fact.pulled_from = at->second.copied;
+  if (request.transfer.pull && request.transfer.pulls_new_keys)
+    fact.pulled_from = at->second.copied;
   fact.pushed_to = std::move(at->second.pushed_to);
   context_.bus.audit(at->second.seq <= context_.store.durable_sequence(),
                      "a repair completes only when its records are durable");

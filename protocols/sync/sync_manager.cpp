@@ -27,6 +27,8 @@ REGISTER_MESSAGE(TombstoneHeld, Purpose::repair);
 REGISTER_MESSAGE(TombstoneDrop, Purpose::repair);
 REGISTER_MESSAGE(HintDelivery, Purpose::repair);
 REGISTER_MESSAGE(HintDelivered, Purpose::repair);
+REGISTER_MESSAGE(HintProbe, Purpose::repair);
+REGISTER_MESSAGE(HintProbeReply, Purpose::repair);
 
 }  // namespace sync_detail
 
@@ -169,9 +171,11 @@ bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
              own.queue.client(), from, kind, body) ||
          dispatch<&TombstoneKeeper::on_offer, &TombstoneKeeper::on_held, &TombstoneKeeper::on_drop>(
              own.tombstones, from, kind, body) ||
-         dispatch<&HintTaker::on_delivery>(own.hint_taker, from, kind, body) ||
+         dispatch<&HintTaker::on_delivery, &HintTaker::on_probe>(own.hint_taker, from, kind,
+                                                                 body) ||
          // Who keeps none has asked nobody: the answer is to an earlier life, with other options.
-         (own.hints && dispatch<&HintReplay::on_delivered>(*own.hints, from, kind, body));
+         (own.hints && dispatch<&HintReplay::on_delivered, &HintReplay::on_probed>(*own.hints, from,
+                                                                                   kind, body));
 }
 
 void SyncManager::on_timer(TimerId timer) {

@@ -76,6 +76,7 @@ struct Transfer {
   reconcile::RangeOptions ranges{};
   reconcile::SymbolOptions symbols{};
   Mechanism* method = nullptr;  // if set, its make_exchange replaces `means`
+  bool pulls_new_keys = true;   // false: only keys of which this node has a version
 };
 
 struct RepairRequest {

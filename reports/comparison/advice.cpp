@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 
 #include "model/params.hpp"
+#include "reports/comparison/breakdown.hpp"
+#include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
@@ -92,17 +95,76 @@ std::string confirmation_words(const Goal& goal, const RankedCandidate& best) {
   return fmt::format("{} ({:+.0f}%)", cost, 100 * (ratio - 1));
 }
 
-// The sum of these metrics in the candidate's worst run. A median would hide a rare loss.
-Cell worst_count(const ComparisonRecord& record, const RankedCandidate& candidate,
-                 std::initializer_list<const char*> metrics) {
+struct Harm {
+  const char* title;
+  std::array<const char*, 2> metrics;  // to be added up
+};
+constexpr Harm kHarms[] = {{"not served", {"failed_operations", ""}},
+                           {"stale reads", {"stale_reads", "missing_reads"}},
+                           {"lost writes", {"lost_writes", ""}}};
+
+// In the worst of the first seeds, because a median would hide a rare loss. Negative if unknown.
+std::int64_t worst_count(const ComparisonRecord& record, const RankedCandidate& candidate,
+                         const Harm& harm, std::size_t seeds) {
   std::int64_t most = -1;
-  for (const ComparedRun& run : runs_of(record, candidate.strategy, candidate.cell)) {
-    if (!metric_of(run, *metrics.begin())) continue;
-    std::int64_t sum = 0;
-    for (const char* metric : metrics) sum += metric_of(run, metric).value_or(0);
-    most = std::max(most, sum);
+  for (const RankedCandidate& part : candidate.parts()) {
+    for (const ComparedRun& run : runs_of(record, part.strategy, part.cell).first(seeds)) {
+      if (!metric_of(run, harm.metrics.front())) continue;
+      std::int64_t sum = 0;
+      for (const char* metric : harm.metrics) sum += ranked_value(run, metric).value_or(0);
+      most = std::max(most, sum);
+    }
   }
-  return {most < 0 ? "-" : grouped(most), most > 0 ? Paint::warn : Paint::plain};
+  return most;
+}
+
+// That every candidate has run in every condition.
+std::size_t shared_seeds(const ComparisonRecord& record) {
+  std::size_t fewest = record.seeds;
+  for (const Recommendation& each : record.recommendations.conditions)
+    fewest = std::min(fewest, each.candidates.front().common_seeds);
+  return fewest;
+}
+
+// A zero in the table must not hide what a winner did in its later seeds.
+std::string later_harm(const ComparisonRecord& record) {
+  std::string out;
+  const std::size_t shared = shared_seeds(record);
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      for (const Harm& harm : kHarms) {
+        const std::int64_t most = worst_count(record, each, harm, each.seeds);
+        if (each.defeat || most <= 0 || worst_count(record, each, harm, shared) != 0) continue;
+        append_item(out,
+                    fmt::format("{} ({}: {})", name_in_condition(condition, each), harm.title,
+                                grouped(most)),
+                    "; ");
+      }
+    }
+  }
+  return out.empty() ? out
+                     : "Later seeds, which not all candidates ran, were worse for " + out + ".";
+}
+
+// The worst of its incidents.
+Promises promises_of(const Analysis& analysis, const RankedCandidate& candidate) {
+  Promises out = Promises::none;
+  for (const RankedCandidate& part : candidate.parts())
+    out = std::max(out, analysis.strategies[part.strategy].in(part.cell).promises());
+  return out;
+}
+
+// Empty unless costs within 1% were ordered by something else.
+std::string tie_words(const Goal& goal, const Recommendation& condition) {
+  std::string out;
+  std::set<std::int64_t> costs;
+  for (const RankedCandidate& each : condition.candidates) {
+    if (!each.tie_cost) continue;
+    costs.insert(*each.tie_cost);
+    append_item(out, each.name + " " + value_text("bytes", each.tie_cost));
+  }
+  if (costs.size() < 2 || goal.minimize == "outage_day_bytes") return {};
+  return "a gap under 1% is a tie (repair and upkeep for a day: " + out + ")";
 }
 
 // Empty unless the goal counts a part of the traffic, and a loser sends over 5% less in total.
@@ -115,15 +177,16 @@ std::string reversal_by_total(const ComparisonRecord& record, const Recommendati
   const auto total = [&record](const RankedCandidate& each) {
     return each.rank == CandidateRank::disqualified
                ? kNever
-               : candidate_median(record, each, "total_day_bytes").value_or(kNever);
+               : paired_mean(record, each, "total_day_bytes").value_or(kNever);
   };
   const RankedCandidate& least = *std::ranges::min_element(condition.candidates, {}, total);
   if (total(*best) == kNever || total(least) >= total(*best) - total(*best) / 20) return {};
   return fmt::format(
-      "The goal counts only a part of the traffic. In total{}, {} sends {} a day and {} only {}; "
+      "The goal counts only a part of the traffic. In total{}, {} sends {:.0f}% less than {}; "
       "`minimize: total-day-bytes` ranks by that.",
-      condition.values.empty() ? "" : " with " + condition_words(condition), best->name,
-      value_text("bytes", total(*best)), least.name, value_text("bytes", total(least)));
+      condition.values.empty() ? "" : " with " + condition_words(condition), least.name,
+      100 - 100 * static_cast<double>(total(least)) / static_cast<double>(total(*best)),
+      best->name);
 }
 
 std::string by_winners(const std::vector<Recommendation>& all) {
@@ -149,15 +212,26 @@ std::string goal_sentence(const Goal& goal) {
          (required.empty() ? "" : ", with " + advice::listed(required)) + ".";
 }
 
-std::string advice_sentence(const Goal& goal, const Recommendations& all) {
+std::string advice_sentence(const ComparisonRecord& record) {
+  const Goal& goal = record.goal;
+  const Recommendations& all = record.recommendations;
+  std::string closest;
+  for (const Recommendation& each : all.conditions) {
+    if (all.incidents.empty() || each.best() != nullptr) continue;
+    const RankedCandidate& first = each.candidates.front();
+    closest += fmt::format(" Closest{}: {}, which {}.",
+                           all.paths.empty() ? "" : " with " + advice::condition_words(each),
+                           first.name, harms_of(record, first));
+  }
   if (!all.paths.empty()) {
     return fmt::format(
-        "Best by {}: {}.", join(all.paths, "/", condition_name),
-        all.is_ordered ? advice::by_ranges(all.conditions) : advice::by_winners(all.conditions));
+        "Best by {}: {}.{}", join(all.paths, "/", condition_name),
+        all.is_ordered ? advice::by_ranges(all.conditions) : advice::by_winners(all.conditions),
+        closest);
   }
   const Recommendation& only = all.conditions.front();
   const RankedCandidate* const best = only.best();
-  if (best == nullptr) return "No candidate qualifies.";
+  if (best == nullptr) return "No candidate qualifies." + closest;
   return fmt::format("Best: {}, at {}{}.", advice::winner_words(only),
                      all.scale > 1 && !best->is_refuted() ? "an estimated " : "",
                      value_text(goal.minimize, best->ranked_cost()));
@@ -199,7 +273,8 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
 }
 
 std::string costs_sentence(const Recommendations& all) {
-  if (all.scale == 1) return "Costs are medians.";
+  if (all.scale == 1)
+    return all.incidents.empty() ? "Costs are medians." : "Costs are means over the incidents.";
   const auto is_refuted = [](const Recommendation& condition) {
     return std::ranges::any_of(condition.candidates, [](const RankedCandidate& each) {
       return each.rank != CandidateRank::disqualified && each.is_refuted();
@@ -235,24 +310,52 @@ Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
                                          {record.scale > 1        ? "estimate"
                                           : record.goal.maximizes ? "value"
                                                                   : "cost",
-                                          Align::right},
-                                         {"failed ops", Align::right},
-                                         {"stale reads", Align::right},
-                                         {"lost writes", Align::right},
-                                         {"guarantees"},
-                                         {"result"}});
+                                          Align::right}});
+  for (const advice::Harm& harm : advice::kHarms) out.columns.push_back({harm.title, Align::right});
+  out.columns.insert(out.columns.end(), {{"guarantees"}, {"result"}});
+  const std::size_t seeds = advice::shared_seeds(record);
   for (const Recommendation& condition : conditions) {
     for (const RankedCandidate& each : condition.candidates) {
       std::vector<Cell>& row = out.rows.emplace_back();
       if (!paths.empty()) row.push_back({advice::condition_words(condition)});
       row.push_back({each.name, each.rank <= CandidateRank::tied ? Paint::good : Paint::plain});
       row.push_back({each.cost ? value_text(record.goal.minimize, each.cost) : "not measured"});
-      row.push_back(advice::worst_count(record, each, {"failed_operations"}));
-      row.push_back(
-          advice::worst_count(record, each, {"stale_reads", "missing_reads", "phantom_reads"}));
-      row.push_back(advice::worst_count(record, each, {"lost_writes"}));
-      row.push_back(guarantees_cell(analysis.strategies[each.strategy].in(each.cell).promises()));
+      for (const advice::Harm& harm : advice::kHarms) {
+        const std::int64_t most = advice::worst_count(record, each, harm, seeds);
+        row.push_back({most < 0 ? "-" : grouped(most), most > 0 ? Paint::warn : Paint::plain});
+      }
+      row.push_back(guarantees_cell(advice::promises_of(analysis, each)));
       row.push_back({std::string(to_name(each.rank))});
+    }
+  }
+  return out;
+}
+
+std::string candidates_caption(const ComparisonRecord& record) {
+  const std::size_t seeds = advice::shared_seeds(record);
+  const std::string which =
+      seeds == record.seeds ? "the worst seed"
+      : seeds == 1          ? "the first seed, which all candidates ran"
+                   : fmt::format("the worst of the {} seeds that all candidates ran", seeds);
+  return costs_sentence(record.recommendations) + " Counts are those of " + which + ".";
+}
+
+std::vector<std::string> why_sentences(const ComparisonRecord& record, bool once) {
+  const Recommendations& all = record.recommendations;
+  std::vector<std::string> out;
+  std::set<std::string> explained;
+  for (const Recommendation& condition : all.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      for (std::size_t i = 0; i < each.parts().size(); ++i) {
+        const RankedCandidate& result = each.parts()[i];
+        std::string why = defeat_evidence(record, result);
+        if (why.empty() && !all.incidents.empty()) why = defeat_cause(record, condition, result);
+        const bool is_told =
+            once && !out.empty() && !defeat_cause(record, condition, result).empty();
+        if (why.empty() || is_told || (!explained.insert(each.name).second && once)) continue;
+        out.push_back(fmt::format("Why ({}{}): {}.", name_in_condition(condition, each),
+                                  all.incidents.empty() ? "" : ", " + all.incidents[i], why));
+      }
     }
   }
   return out;
@@ -265,41 +368,26 @@ Cell guarantees_cell(Promises status) {
   return {status == Promises::broken ? "VIOLATED" : "INVALID", Paint::bad};
 }
 
-Table traffic_table(const ComparisonRecord& record) {
-  const Recommendations& all = record.recommendations;
-  std::vector<TrafficPart> parts(std::begin(kTrafficParts), std::end(kTrafficParts));
-  parts.push_back({"total", "total_day_bytes"});
-  if (metric_names(record).contains("cross_zone_day_bytes"))
-    parts.insert(parts.end(),
-                 {{"within zones", "same_zone_day_bytes"}, {"between", "cross_zone_day_bytes"}});
-  Table out{.columns = {{"candidate"}}};
-  for (const TrafficPart& part : parts) out.columns.push_back({part.name, Align::right});
-  for (const Recommendation& condition : all.conditions) {
-    for (const RankedCandidate& each : condition.candidates) {
-      if (!candidate_median(record, each, "total_day_bytes")) continue;
-      std::vector<Cell>& row = out.rows.emplace_back();
-      row.push_back(
-          {each.name + (all.paths.empty() ? "" : ", " + advice::condition_words(condition))});
-      for (const TrafficPart& part : parts)
-        row.push_back({value_text(part.metric, candidate_median(record, each, part.metric))});
-    }
-  }
-  return out;
-}
-
-std::vector<std::string> loser_sentences(const ComparisonRecord& record,
-                                         std::span<const Recommendation> conditions) {
+std::vector<std::string> loser_sentences(const ComparisonRecord& record) {
   std::vector<std::string> out;
-  for (const Recommendation& condition : conditions) {
-    std::string reasons;
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    std::string reasons = advice::tie_words(record.goal, condition);
+    advice::Groups losers;
     for (const RankedCandidate& each : condition.candidates) {
-      if (!each.defeat) continue;
+      const bool is_in_matrix = !each.incidents.empty() && each.rank == CandidateRank::disqualified;
+      if (!each.defeat || is_in_matrix) continue;
       const std::string cause = defeat_cause(record, condition, each);
-      append_item(reasons,
-                  each.name + " " + defeat_words(record.goal, each) +
-                      (cause.empty() ? "" : " (" + cause + ")"),
-                  "; ");
+      std::string words = defeat_words(record.goal, each);
+      if (!cause.empty())
+        words = fmt::format(
+            "{}{})", words.ends_with(')') ? words.substr(0, words.size() - 1) + "; " : words + " (",
+            cause);
+      losers.add(words, each.name);
     }
+    for (const auto& [reason, names] : losers.all())
+      append_item(reasons,
+                  (names.size() > 1 ? "each of " : "") + advice::listed(names) + " " + reason,
+                  "; ");
     if (reasons.empty()) continue;
     const std::string where = advice::condition_words(condition);
     out.push_back(fmt::format("{}: {}.", where.empty() ? "Others" : "With " + where, reasons));
@@ -313,12 +401,18 @@ std::vector<std::string> advice_warnings(const ComparisonRecord& record) {
     std::string reversal = advice::reversal_by_total(record, condition);
     if (out.empty() && !reversal.empty()) out.push_back(std::move(reversal));
   }
+  if (std::string harm = advice::later_harm(record); !harm.empty()) out.push_back(std::move(harm));
   if (!record.distortion.empty())
     out.push_back(fmt::format("The estimates may be far off, because at 1/{} scale {}.",
                               record.scale, record.distortion));
   for (const Recommendation& condition : record.recommendations.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
-      if (each.doubt.empty() || record.at_full_size(each.strategy, each.cell) != nullptr) continue;
+      // The race confirms as many conditions of a strategy as it takes to settle the doubt.
+      const bool is_confirmed =
+          record.at_full_size(each.strategy, each.cell) != nullptr ||
+          (record.stopped.empty() &&
+           std::ranges::count(record.confirmations, each.strategy, &Confirmation::strategy) != 0);
+      if (each.doubt.empty() || is_confirmed) continue;
       std::string doubt = fmt::format("The rank of {} is uncertain, because at full size {}.",
                                       each.name, each.doubt);
       if (std::ranges::count(out, doubt) == 0) out.push_back(std::move(doubt));

@@ -14,20 +14,20 @@ namespace rejoin::reports {
 // `Goal: minimize repair bytes, with no lost writes and convergence.`
 [[nodiscard]] std::string goal_sentence(const Goal& goal);
 // `Best by outage: hints from 15s to 1m; merkle at 4m.`
-[[nodiscard]] std::string advice_sentence(const Goal& goal, const Recommendations& all);
+[[nodiscard]] std::string advice_sentence(const ComparisonRecord& record);
 // A row for each condition: the best candidate, its cost and interval, and the runner-up.
 [[nodiscard]] Table advice_table(const Goal& goal, const Recommendations& all);
 // Says whether the costs in that table are medians or scaled estimates.
 [[nodiscard]] std::string costs_sentence(const Recommendations& all);
 // Why the other candidates lose: a sentence for each condition in which one does.
-[[nodiscard]] std::vector<std::string> loser_sentences(const ComparisonRecord& record,
-                                                       std::span<const Recommendation> conditions);
+[[nodiscard]] std::vector<std::string> loser_sentences(const ComparisonRecord& record);
 // A row for each candidate in each condition: its cost, and the service that it gave.
 [[nodiscard]] Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
                                      std::span<const Recommendation> conditions);
-inline constexpr const char* kCountsSentence = " Counts are those of the worst seed.";
-// The parts of each candidate's traffic for a day. It has no rows if that was not measured.
-[[nodiscard]] Table traffic_table(const ComparisonRecord& record);
+[[nodiscard]] std::string candidates_caption(const ComparisonRecord& record);
+// `Why hints: ...`, for each disqualification of which the cause is known, in the order of rank.
+// With `once`, only the first of each candidate.
+[[nodiscard]] std::vector<std::string> why_sentences(const ComparisonRecord& record, bool once);
 // Reasons to doubt the recommendation.
 [[nodiscard]] std::vector<std::string> advice_warnings(const ComparisonRecord& record);
 // A varied path in words: `outage` for `timeline.outage.workload.for`.

@@ -25,6 +25,7 @@ std::vector<std::string> corrected_since(const ComparisonBaseline& baseline) {
     out.insert(out.end(), {"operations_per_s", "redundant_after_ns", "repair_latency_p99_ns",
                            "unavailable_ns"});
   }
+  if (baseline.metrics_version < 4) out.insert(out.end(), {"disk_read_bytes", "full_copies"});
   return out;
 }
 

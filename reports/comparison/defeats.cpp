@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "model/params.hpp"
+#include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 
@@ -56,53 +58,48 @@ std::string rule_words(const Goal& goal, const Defeat& defeat, const std::string
   return {};
 }
 
-// Of the first run that has one.
-std::string clause_of(const ComparisonRecord& record, const RankedCandidate& candidate,
-                      std::string CostDetails::*clause) {
-  for (const ComparedRun& run : runs_of(record, candidate.strategy, candidate.cell)) {
-    if (!(run.details.*clause).empty()) return run.details.*clause;
-  }
-  return {};
+// Names the part of the ledger in which the candidate exceeds the winner by the most.
+std::string largest_part(const ComparisonRecord& record, const RankedCandidate& candidate,
+                         const RankedCandidate* best) {
+  const std::optional<Ledger> own = ledger_of(record, candidate);
+  if (!own) return {};
+  const Ledger excess = paired_ledger(record, candidate) -
+                        (best == nullptr ? Ledger{} : paired_ledger(record, *best));
+  const LedgerPart& part = *std::ranges::max_element(
+      kLedgerParts, {}, [&excess](const LedgerPart& each) { return excess.*each.bytes; });
+  if (excess.*part.bytes == 0) return {};
+  if (part.bytes == &Ledger::service) return "client operations take more traffic";
+  std::string out = "it spends " + value_text("bytes", (*own).*part.bytes) + " on " + part.title;
+  const auto copies =
+      static_cast<std::uint64_t>(typical_value(record, candidate, "full_copies").value_or(0));
+  if (part.bytes == &Ledger::needless && copies != 0 && candidate.incidents.empty())
+    out += "; it falls back to a full copy of a partition " + counted(copies, "time");
+  return out;
 }
 
-std::string of_costly_repair(const ComparisonRecord& record, const RankedCandidate& candidate) {
-  const std::int64_t copies = candidate_median(record, candidate, "full_copies").value_or(0);
-  if (copies == 0) return clause_of(record, candidate, &CostDetails::needless_repair);
-  return "it falls back to a full copy of a partition " +
-         counted(static_cast<std::uint64_t>(copies), "time");
+bool only_deletes_are_undone(const ComparedRun& run) {
+  return run.details.undeleted_keys != 0 &&
+         run.details.undeleted_keys == run.details.unrepaired_keys;
 }
 
-// Names the part of a daily cost in which the candidate exceeds the winner by the most.
-std::string of_daily_cost(const ComparisonRecord& record, const RankedCandidate& candidate,
-                          const RankedCandidate& best) {
-  std::vector<TrafficPart> parts = {{"upkeep", "steady_day_bytes"}, {"repair", "outage_bytes"}};
-  if (record.goal.minimize == "total_day_bytes")
-    parts.assign(std::begin(kTrafficParts), std::end(kTrafficParts));
-  const auto bytes = [&record](const RankedCandidate& of, const TrafficPart& part) {
-    return candidate_median(record, of, part.metric).value_or(0);
-  };
-  const auto excess = [&](const TrafficPart& part) {
-    return bytes(candidate, part) - bytes(best, part);
-  };
-  const auto worst = std::ranges::max_element(parts, {}, excess);
-  if (excess(*worst) <= 0) return {};
-  const std::string repair = worst + 1 == parts.end() ? of_costly_repair(record, candidate) : "";
-  return !repair.empty()
-             ? repair
-             : fmt::format("{} more {} traffic", value_text("bytes", excess(*worst)), worst->name);
+std::string of_undone_deletes(const ComparedRun& run) {
+  const std::string& tombstones = run.details.dropped_tombstones;
+  return "deleted keys come back" + (tombstones.empty() ? "" : ": " + tombstones);
+}
+
+std::string of_late_repair(const Defeat& defeat, const ComparedRun& run) {
+  if (!run.details.dropped_hints.empty()) return run.details.dropped_hints;
+  if (defeat.kind != Defeat::Kind::never)
+    return run.details.is_repaired_by_pass ? "the repair waits for a periodic pass" : "";
+  if (waits_for_pass(defeat, run))
+    return "its periodic passes are " + to_text(ParamValue(run.late_period)) +
+           " apart, so the next comes too late";
+  if (only_deletes_are_undone(run)) return of_undone_deletes(run);
+  return metric_of(run, "repair_bytes") == 0 ? "no repair ran" : "";
 }
 
 }  // namespace
 }  // namespace defeats
-
-std::optional<std::int64_t> candidate_median(const ComparisonRecord& record,
-                                             const RankedCandidate& candidate,
-                                             const std::string& metric) {
-  MetricValues values = values_of(record, candidate.strategy, metric, candidate.cell);
-  values.resize(candidate.common_seeds);
-  const auto sorted = sorted_of(values);
-  return sorted.empty() ? std::nullopt : std::optional(nearest_rank(sorted, 50));
-}
 
 std::string defeat_words(const Goal& goal, const RankedCandidate& candidate) {
   if (!candidate.defeat) return {};
@@ -116,28 +113,66 @@ std::string defeat_words(const Goal& goal, const RankedCandidate& candidate) {
 std::string defeat_cause(const ComparisonRecord& record, const Recommendation& condition,
                          const RankedCandidate& candidate) {
   if (!candidate.defeat) return {};
-  const Defeat::Kind kind = candidate.defeat->kind;
-  const std::string& subject = candidate.defeat->subject;
-  if (kind == Defeat::Kind::cost && (subject == "total_day_bytes" || subject == "outage_day_bytes"))
-    return defeats::of_daily_cost(record, candidate, *condition.best());
-  if (kind == Defeat::Kind::cost && subject == "repair_bytes") {
-    const std::int64_t all = candidate_median(record, candidate, subject).value_or(0);
-    if (candidate_median(record, candidate, "outage_bytes").value_or(all) < all / 2)
-      return "mostly for upkeep";
-  }
-  const bool is_repair_time = subject == "converged_after_ns" || subject == "redundant_after_ns";
-  if (is_repair_time) {
-    std::string hints = defeats::clause_of(record, candidate, &CostDetails::dropped_hints);
-    if (!hints.empty()) return hints;
-    if (candidate_median(record, candidate, "repair_bytes") == 0) return "no repair ran";
-  }
-  const bool is_about_repair =
-      is_repair_time || subject == "repair_bytes" || subject == "outage_bytes";
+  const Defeat& defeat = *candidate.defeat;
+  const bool is_dearer = defeat.kind == Defeat::Kind::cost && !record.goal.maximizes;
+  const bool is_above = defeat.kind == Defeat::Kind::above_limit;
+  if (defeat.subject == ledger_metric(record) && (is_dearer || is_above))
+    return defeats::largest_part(record, candidate, condition.best());
+  const ComparedRun& run = witness_of(record, candidate);
+  if (is_above && defeat.subject == "lost_writes" && defeats::only_deletes_are_undone(run))
+    return defeats::of_undone_deletes(run);
+  if (is_above && defeat.subject == "failed_operations" &&
+      ranked_value(run, defeat.subject) > metric_of(run, defeat.subject))
+    return "this includes those that waited behind a failing one";
+  if (!is_repair_time(defeat.subject)) return {};
+  std::string late = defeats::of_late_repair(defeat, run);
   // A narrow defeat is not due to a different way of repairing.
-  const bool is_too_much =
-      (kind == Defeat::Kind::cost && candidate.defeat->value / 2 > candidate.defeat->best) ||
-      kind == Defeat::Kind::above_limit;
-  return is_about_repair && is_too_much ? defeats::of_costly_repair(record, candidate) : "";
+  const RankedCandidate* const best = condition.best();
+  const bool is_slow = (is_above || is_dearer) && best != nullptr &&
+                       defeat.value / 2 > typical_value(record, *best, defeat.subject);
+  const Ledger own = ledger_of(record, candidate).value_or(Ledger{});
+  if (!late.empty() || !is_slow || own.needless <= own.needed) return late;
+  return "most of the data that it sends is not needed";
+}
+
+std::string defeat_evidence(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  if (candidate.rank != CandidateRank::disqualified) return {};
+  const ComparedRun& run = witness_of(record, candidate);
+  return run.end == RunEnd::whole ? run.why : run.says;
+}
+
+std::string harm_words(const ComparisonRecord& record, const RankedCandidate& result) {
+  if (!result.defeat) return "ok";
+  const Defeat& defeat = *result.defeat;
+  const ComparedRun& run = witness_of(record, result);
+  const auto count = [](std::int64_t number, const char* noun) {
+    return counted(static_cast<std::uint64_t>(number), noun);
+  };
+  const bool is_above = defeat.kind == Defeat::Kind::above_limit;
+  const bool is_loss = is_above && defeat.subject == "lost_writes";
+  if (waits_for_pass(defeat, run)) return "next pass too late";
+  if (is_above && defeat.subject == "failed_operations")
+    return count(defeat.value, "operation") + " not served";
+  if (is_loss || leaves_keys_behind(defeat, run)) {
+    if (defeats::only_deletes_are_undone(run)) return "deleted keys return";
+    if (is_loss) return count(defeat.value, "write") + " lost";
+    const auto most =
+        std::ranges::max(runs_of(record, result.strategy, result.cell), {},
+                         [](const ComparedRun& each) { return each.details.unrepaired_keys; });
+    return count(std::max(most.details.unrepaired_keys, run.details.unrepaired_keys), "key") +
+           " never repaired";
+  }
+  if (is_above && (defeat.subject == "converged_after_ns" || defeat.subject == "stale_ns")) {
+    const Duration time(defeat.value);
+    return "stale for " +
+           (time < 10s ? value_text(defeat.subject, defeat.value)
+                       : grouped(std::chrono::round<std::chrono::seconds>(time).count()) + "s");
+  }
+  if (is_above || defeat.kind == Defeat::Kind::below_limit)
+    return metric_words(defeat.subject) + ": " + value_text(defeat.subject, defeat.value);
+  if (defeat.kind == Defeat::Kind::less_service)
+    return count(defeat.best - defeat.value, "operation") + " not served";
+  return defeats::rule_words(record.goal, defeat, "");
 }
 
 }  // namespace rejoin::reports

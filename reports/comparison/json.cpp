@@ -6,6 +6,8 @@
 #include "reports/json.hpp"
 #include "model/json_depth.hpp"
 #include "reports/comparison/advice.hpp"
+#include "reports/comparison/breakdown.hpp"
+#include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
@@ -229,6 +231,37 @@ Json goal_json(const Goal& goal) {
           {"require", array_of(goal.require, requirement)}};
 }
 
+Json ledger_json(const std::optional<Ledger>& ledger) {
+  if (!ledger) return {};
+  Json out = Json::object();
+  for (const LedgerPart& part : kLedgerParts) out[part.key] = (*ledger).*part.bytes;
+  return out;
+}
+
+std::string cause_of(const ComparisonRecord& record, const Recommendation& condition,
+                     const RankedCandidate& candidate) {
+  const std::string clause = defeat_cause(record, condition, candidate);
+  return clause.empty() ? defeat_evidence(record, candidate) : clause;
+}
+
+Json incidents_json(const ComparisonRecord& record, const Recommendation& condition,
+                    const RankedCandidate& candidate) {
+  Json out = Json::array();
+  for (const RankedCandidate& each : candidate.incidents) {
+    const std::uint64_t seed = record.first_seed + each.defeat.value_or(Defeat{}).witness;
+    out.push_back({{"name", record.recommendations.incidents[out.size()]},
+                   {"cell", each.cell},
+                   {"result", harm_words(record, each)},
+                   {"reason", each.defeat ? Json(to_name(each.defeat->kind)) : Json()},
+                   {"cause", cause_of(record, condition, each)},
+                   {"evidence", defeat_evidence(record, each)},
+                   {"cost", number(each.cost)},
+                   {"ledger", ledger_json(ledger_of(record, each))},
+                   {"command", command_of(record, each.strategy, each.cell, seed)}});
+  }
+  return out;
+}
+
 Json recommendations_json(const ComparisonRecord& record, const Recommendations& all) {
   const auto name = [](const RankedCandidate* each) {
     return each == nullptr ? Json() : Json(each->name);
@@ -243,7 +276,10 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"high", each.interval ? number(each.interval->high) : Json()},
                 {"why", defeat_words(record.goal, each)},
                 {"reason", each.defeat ? Json(to_name(each.defeat->kind)) : Json()},
-                {"cause", defeat_cause(record, condition, each)},
+                {"cause", cause_of(record, condition, each)},
+                {"evidence", defeat_evidence(record, each)},
+                {"ledger", ledger_json(ledger_of(record, each))},
+                {"incidents", incidents_json(record, condition, each)},
                 {"seeds", each.seeds},
                 {"is_estimate", record.scale > 1},
                 {"doubt", each.doubt},
@@ -252,13 +288,15 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
   return array_of(all.conditions, [&](const Recommendation& each) {
     Json condition = Json::object();
     for (std::size_t i = 0; i < all.paths.size(); ++i) condition[all.paths[i]] = each.values[i];
-    return Json{{"condition", std::move(condition)},
-                {"best", name(each.best())},
-                {"winners", each.winners()},
-                {"runner_up", name(each.runner_up())},
-                {"candidates", array_of(each.candidates, [&](const RankedCandidate& one) {
-                   return candidate(each, one);
-                 })}};
+    return Json{
+        {"condition", std::move(condition)},
+        {"best", name(each.best())},
+        {"winners", each.winners()},
+        {"closest",
+         name(each.best() != nullptr || all.incidents.empty() ? nullptr : each.candidates.data())},
+        {"runner_up", name(each.runner_up())},
+        {"candidates", array_of(each.candidates,
+                                [&](const RankedCandidate& one) { return candidate(each, one); })}};
   });
 }
 
@@ -267,13 +305,14 @@ Json page_traffic(const ComparisonRecord& record) {
   return array_of(record.recommendations.conditions, [&record](const Recommendation& condition) {
     Json bars = Json::array();
     for (const RankedCandidate& each : condition.candidates) {
-      const auto total = candidate_median(record, each, "total_day_bytes");
+      const auto total = typical_value(record, each, "total_day_bytes");
       if (!total) continue;
       Json bar = {{"name", each.name},
+                  {"disqualified", each.rank == CandidateRank::disqualified},
                   {"total", *total},
-                  {"cross_zone", number(candidate_median(record, each, "cross_zone_day_bytes"))}};
+                  {"cross_zone", number(typical_value(record, each, "cross_zone_day_bytes"))}};
       for (const TrafficPart& part : kTrafficParts)
-        bar[part.name] = number(candidate_median(record, each, part.metric));
+        bar[part.name] = number(typical_value(record, each, part.metric));
       bars.push_back(std::move(bar));
     }
     return Json{{"condition", join(condition.values, "/")}, {"bars", std::move(bars)}};
@@ -290,22 +329,29 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
   std::vector<std::vector<std::size_t>> disqualified(record.strategies.size());
   for (const Recommendation& condition : all.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
-      if (each.rank == CandidateRank::disqualified)
-        disqualified[each.strategy].push_back(each.cell);
+      if (each.rank != CandidateRank::disqualified) continue;
+      for (const RankedCandidate& part : each.parts())
+        disqualified[each.strategy].push_back(part.cell);
     }
   }
   return {{"goal", goal_sentence(record.goal)},
-          {"answer", advice_sentence(record.goal, all)},
+          {"answer", advice_sentence(record)},
           {"heads", array_of(table.columns, &Table::Column::title)},
           {"rows", array_of(table.rows, texts)},
           {"costs", costs_sentence(all)},
           {"scale", record.scale},
           {"raced", record.is_raced},
-          {"losers", loser_sentences(record, all.conditions)},
+          {"losers", loser_sentences(record)},
           {"candidates",
            {{"heads", array_of(candidates.columns, &Table::Column::title)},
             {"rows", array_of(candidates.rows, texts)},
-            {"caption", costs_sentence(all) + kCountsSentence}}},
+            {"caption", candidates_caption(record)}}},
+          {"ranking", recommendations_json(record, all)},
+          {"limits", goal_json(record.goal)["require"]},
+          {"metric", record.goal.minimize},
+          {"matrix_caption", matrix_caption(record)},
+          {"ledger_title", ledger_title(record)},
+          {"whys", why_sentences(record, /*once=*/false)},
           {"warnings", advice_warnings(record)},
           {"traffic", page_traffic(record)},
           {"path_words",
@@ -354,6 +400,7 @@ std::string comparison_json(const ComparisonRecord& record, const Analysis& anal
   const Recommendations& all = analysis.recommendations;
   out["scale"] = record.scale;
   out["goal"] = all.conditions.empty() ? Json() : docs::goal_json(record.goal);
+  out["ledger_metric"] = ledger_metric(record);
   out["recommendations"] = docs::recommendations_json(record, all);
   return dumped(out, 1) + "\n";
 }

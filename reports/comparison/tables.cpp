@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "reports/comparison/advice.hpp"
+#include "reports/comparison/breakdown.hpp"
 #include "reports/terminal/spark.hpp"
 
 namespace rejoin::reports {
@@ -96,16 +97,23 @@ struct ComparisonSections {
   void recommendation() {
     const Recommendations& all = analysis.recommendations;
     if (all.conditions.empty()) return;
+    if (!all.incidents.empty()) {
+      add("Incidents", matrix_table(record));
+      note(matrix_caption(record));
+    }
     add("Recommendation", advice_table(record.goal, all));
     note(goal_sentence(record.goal), Paint::plain);
-    note(advice_sentence(record.goal, all), Paint::strong);
+    note(advice_sentence(record), Paint::strong);
     if (all.scale > 1) note(costs_sentence(all), Paint::plain);
-    for (std::string& sentence : loser_sentences(record, all.conditions))
+    for (std::string& sentence : loser_sentences(record)) note(std::move(sentence), Paint::plain);
+    for (std::string& sentence : why_sentences(record, /*once=*/false))
       note(std::move(sentence), Paint::plain);
     warn(advice_warnings(record));
+    if (Table ledger = ledger_table(record); !ledger.rows.empty())
+      add(ledger_title(record), std::move(ledger));
     if (!record.goal.is_asked) return;
     add("Candidates", candidates_table(record, analysis, all.conditions));
-    note(costs_sentence(all) + kCountsSentence, Paint::dim);
+    note(candidates_caption(record), Paint::dim);
     if (Table traffic = traffic_table(record); !traffic.rows.empty())
       add("Traffic for a day", std::move(traffic));
   }
@@ -329,7 +337,7 @@ std::vector<TableSection> wide_sections(const ComparisonRecord& record, const An
   ComparisonSections sections{record, analysis};
   if (record.goal.is_asked) sections.recommendation();
   sections.wide();
-  if (record.goal.is_asked) sections.out.at(1).title = "Results";
+  if (record.goal.is_asked) sections.out.back().title = "Results";
   return sections.finish();
 }
 

@@ -10,6 +10,7 @@
 #include <limits>
 
 #include "reports/comparison/advice.hpp"
+#include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/terminal/screen.hpp"
 
@@ -110,11 +111,11 @@ class ComparisonText {
   void recommendation() {
     const Recommendations& all = analysis_.recommendations;
     say(goal_sentence(record_.goal));
-    say(advice_sentence(record_.goal, all), Paint::strong);
+    say(advice_sentence(record_), Paint::strong);
     page_.blank();
     page_.table(advice_table(record_.goal, all));
     page_.paragraph(costs_sentence(all), 2, 2, Paint::dim);
-    const std::vector<std::string> losers = loser_sentences(record_, all.conditions);
+    const std::vector<std::string> losers = loser_sentences(record_);
     if (!losers.empty()) page_.blank();
     say_some(losers, Paint::plain, detail_ / 2);
   }
@@ -122,17 +123,23 @@ class ComparisonText {
   void candidates() {
     const Recommendations& all = analysis_.recommendations;
     page_.paragraph(goal_sentence(record_.goal), 0, 2);
-    page_.paragraph(advice_sentence(record_.goal, all), 0, 2, Paint::strong);
+    page_.paragraph(advice_sentence(record_), 0, 2, Paint::strong);
     page_.blank();
-    page_.table(candidates_table(record_, analysis_, all.conditions));
-    page_.paragraph(costs_sentence(all) + kCountsSentence, 2, 2, Paint::dim);
+    const bool is_matrix = !all.incidents.empty();
+    page_.table(is_matrix ? matrix_table(record_)
+                          : candidates_table(record_, analysis_, all.conditions));
+    page_.paragraph(is_matrix ? matrix_caption(record_) : candidates_caption(record_), 2, 2,
+                    Paint::dim);
     if (!record_.confirmations.empty()) {
       page_.blank();
       page_.table(advice_table(record_.goal, all));
     }
-    const std::vector<std::string> losers = loser_sentences(record_, all.conditions);
+    const std::vector<std::string> losers = loser_sentences(record_);
     if (!losers.empty()) page_.blank();
     for (const std::string& sentence : losers) page_.paragraph(sentence, 0, 2);
+    // A matrix has too many causes for one screen. That of the closest candidate comes first.
+    if (is_matrix && std::ranges::all_of(all.conditions, &Recommendation::best)) return;
+    say_some(why_sentences(record_, /*once=*/true), Paint::plain, is_matrix ? 0 : 1);
   }
 
   void answer() {
@@ -204,6 +211,18 @@ class ComparisonText {
            std::ranges::count(goal.require, metric, &Requirement::metric) != 0;
   }
 
+  // Then the matrix has already shown its harm.
+  [[nodiscard]] bool is_disqualified_in_matrix(const std::string& strategy) const {
+    for (const Recommendation& condition : analysis_.recommendations.conditions) {
+      for (const RankedCandidate& each : condition.candidates) {
+        if (record_.strategies[each.strategy] == strategy &&
+            each.rank != CandidateRank::disqualified)
+          return false;
+      }
+    }
+    return !analysis_.recommendations.incidents.empty();
+  }
+
   void warnings() {
     for (const std::string& warning : advice_warnings(record_))
       page_.paragraph(warning, 0, 2, Paint::warn);
@@ -221,6 +240,7 @@ class ComparisonText {
     if (!record_.goal.is_asked) say_some(convergence_warnings(analysis_), Paint::warn);
     std::map<std::string, std::vector<std::string>> violators;
     for (const StrategySummary& strategy : analysis_.strategies) {
+      if (is_disqualified_in_matrix(strategy.name)) continue;
       for (const BrokenSummary& each : strategy.all.broken) {
         if (each.runs != each.promised) violators[each.invariant].push_back(strategy.name);
       }

@@ -335,9 +335,11 @@ std::string headline_of(const ComparisonRecord& record, const Analysis& analysis
       fmt::format("{} {}: ", upper_case(verdict_of(record, analysis)), record.scenario);
   out += count == 1 || compares_systems(record) ? counted(count, record.subject)
                                                 : fmt::format("{} strategies", count);
-  if (record.cells() > 1) out += " in " + counted(record.cells(), "configuration");
+  const bool has_only_incidents = record.cells() == record.recommendations.incidents.size();
+  if (record.cells() > 1)
+    out += " in " + counted(record.cells(), has_only_incidents ? "incident" : "configuration");
   if (record.scale > 1) out += fmt::format(", estimated at 1/{} scale", record.scale);
-  if (record.is_raced) return out + ", up to " + counted(record.seeds, "seed");
+  if (record.is_raced && record.seeds > 1) return out + ", up to " + counted(record.seeds, "seed");
   if (record.seeds == 1) return out + fmt::format(", seed {}", record.first_seed);
   return out + fmt::format(", {} seeds ({}..{})", grouped(record.seeds), record.first_seed,
                            record.first_seed + record.seeds - 1);

@@ -114,7 +114,7 @@ std::size_t display_width(std::string_view text) {
 
 std::string first_items(std::vector<std::string> items, std::size_t count) {
   if (items.size() <= count) return join(items);
-  const std::size_t omitted = items.size() - count;
+  const std::uint64_t omitted = items.size() - count;
   items.resize(count);
   return join(items) + " and " + grouped(omitted) + " more";
 }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 # A node gets a new disk, and has to fetch 200 MB through a port of 10 MB/s that it shares with clients.
-# Which rate limit restores redundancy soonest, while 99% of the operations take at most 50 ms?
+# Which rate limit restores redundancy soonest, while 99% of the operations take at most 100 ms?
 
 # rejoin compare scenarios/compare/replace-node.yaml
 format: 1
@@ -21,4 +21,4 @@ candidates:
   limit-2MB: { fetch.throttle: 2MB }
   limit-5MB: { fetch.throttle: 5MB }
   unlimited: rejoin-sync
-goal: { minimize: redundant-after, require: { repair-latency-p99: 50ms } }
+goal: { minimize: redundant-after, require: { repair-latency-p99: 100ms } }

@@ -62,7 +62,7 @@ features:
         tombstones: any
         coordinator.sloppy: true
         parameters.on-return: false
-        parameters.direction: push
+        parameters.direction: [push, local-keys]
         parameters.mode: wipe
     collection:
       weight: 12
@@ -84,7 +84,7 @@ features:
         coordinator.sloppy: true
         parameters.source: one
         parameters.on-return: false
-        parameters.direction: [pull, push]
+        parameters.direction: [pull, push, local-keys]
         parameters.mode: wipe
     # No pass hides a write that hints or read repair have missed.
     foreground:
@@ -95,7 +95,7 @@ features:
       weight: 15
       with: { replicate: raft, conflict: natural }
       without: &not-with-raft
-        preset: [cassandra, garage, kafka, mongodb, postgres, redis, riak]
+        preset: [cassandra, garage, kafka, mongodb, postgres, redis, riak, anti-entropy, full-sync, sync-manager, version-vectors]
         versions: &causal [version-vector, dvv]
         sync: any
         cluster.nodes: [1, 2]
@@ -120,7 +120,7 @@ features:
         outages: [wipes, wipes, wipes, wipes, wipes, wipes, delays, delays, delays, delays, delays, any]
         parameters.min-in-sync: 2
       without:
-        preset: [cassandra, cockroach, garage, mongodb, postgres, redis, riak]
+        preset: [cassandra, cockroach, garage, mongodb, postgres, redis, riak, anti-entropy, full-sync, sync-manager, version-vectors]
         versions: *causal
         sync: &leaderless [none, digest-list, hinted-handoff, hook-copy, merkle, range, rateless-iblt, read-repair, rejoin-sync, versioned-merge]
         cluster.nodes: [1, 2]
@@ -139,7 +139,7 @@ features:
       weight: 6
       with: { replicate: primary, conflict: natural, store.fsync: always, parameters.acks: [in-sync, majority] }
       without:
-        preset: [cassandra, cockroach, garage, redis, riak]
+        preset: [cassandra, cockroach, garage, redis, riak, anti-entropy, full-sync, sync-manager, version-vectors]
         versions: *causal
         sync: *leaderless
         cluster.rebalance: immediate
@@ -311,8 +311,9 @@ features:
         workload: { keys: key-1..key-20, for: { pick: [20s, 20s, 50s] }, clients: 3, think: 200ms..2s, mix: { read: 30%, write: 60%, delete: 10% } }
     idle:
       weight: 3
-      # With these, every pass stores the same values again, by design.
-      without: { versions: none, parameters.equal: conflict }
+      # With the first two, every pass stores the same values again, by design. Gossiped heartbeats
+      # are not normally distributed, so a detector that assumes that now and then suspects a healthy node.
+      without: { versions: none, parameters.equal: conflict, parameters.distribution: normal }
       check: [
         applied-exactly-once, failover-is-timely, { idle-cluster-is-quiet: { for: 20s } }, majority-serves, membership-agrees,
         no-duplicate-nodes, { no-under-replicated-partitions: { skip-stranded: true } }, one-map-an-epoch,

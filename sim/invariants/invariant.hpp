@@ -106,6 +106,7 @@ struct Aftermath {
   const ReplicaReads* replica_reads = nullptr;  // null unless the replicas were read at the end
   const Schedule* schedule = nullptr;           // null without a run, as for an imported history
   const Machines* machines = nullptr;           // likewise
+  bool stages_moves = false;
 
   // Whether the user asked for the invariant. Otherwise it runs as a guarantee or an audit.
   [[nodiscard]] bool is_requested(std::string_view invariant) const;

@@ -57,6 +57,7 @@ void Disk::provision(std::string_view name, const Shared<Bytes>& data) {
                               .exists_durably = true});
   file.current = 0;
   file.flushing = data.size();
+  file.is_preloaded = has_sized_values_;
 }
 
 void Disk::append(std::string_view name, ByteView data) {
@@ -124,7 +125,9 @@ Disk::Requested Disk::read(MonotonicTime now, std::string_view name, IoToken tok
                   .missing = !last.exists,
                   .ordinal = file.operations};
   if (!is_honest()) decide(file, pending, pending.length);
-  const std::uint64_t charged = size_of(*last.content);
+  // A preloaded cluster stands for one that has long been running, so its first start is free.
+  const bool is_free = std::exchange(files_[index].is_preloaded, false);
+  const std::uint64_t charged = is_free ? 0 : size_of(*last.content);
   bytes_read_ += charged;
   return request(now, index, pending, charged, options_->read);
 }

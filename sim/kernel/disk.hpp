@@ -271,6 +271,7 @@ class Disk {
     Duration append_cost{};        // to be added to the next sync
     std::uint64_t operations = 0;
     MonotonicTime last_done{};
+    bool is_preloaded = false;  // and not yet read
   };
   struct Trouble {
     EffectId id;

@@ -103,6 +103,7 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
     traffic.bytes_by_purpose[purpose] += bytes;
     if (tag.purpose == Purpose::foreground && (is_client(from) || is_client(to)))
       traffic.client_bytes += bytes;
+    if (tag.purpose == Purpose::repair) listener.on_repair_sent(from, to, frame, tag, bytes);
     if (!options.topology.sites.empty()) count_zones(from, to, tag.purpose, bytes);
   }
   if (trace != nullptr) trace->on_send(now, events, from, to, frame, tag);

@@ -513,6 +513,10 @@ std::uint64_t Kernel::disk_space(Address host, std::string_view prefix) const {
   return found == nullptr ? 0 : found->disk().size_of_files(prefix);
 }
 
+bool Kernel::is_cut(Address from, Address to) const {
+  return impl_->engine.network.is_cut(from, to);
+}
+
 std::uint64_t Kernel::disk_bytes_read() const {
   std::uint64_t bytes = 0;
   for (const auto& host : impl_->hosts) bytes += host->disk().bytes_read();

@@ -167,6 +167,9 @@ class KernelListener {
   virtual void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                        const Fact& fact) = 0;
   virtual void on_control(std::uint64_t id) = 0;
+  // For each message that Traffic counts under Purpose::repair, with the bytes that it counts.
+  virtual void on_repair_sent(Address /*from*/, Address /*to*/, ByteView /*frame*/,
+                              const Tag& /*tag*/, std::uint64_t /*bytes*/) {}
 };
 
 // Optional and slow: everything, as it happens.
@@ -286,6 +289,7 @@ class Kernel {
   // Logs Disk::take_damage on that host, and returns it.
   std::string report_damage(Address host);
   [[nodiscard]] Network& network();
+  [[nodiscard]] bool is_cut(Address from, Address to) const;
   // Publishes a fact of the world (FaultInjected and the like).
   void publish(const FactSource& source, const Fact& fact);
 

@@ -54,9 +54,9 @@ RunEstimate estimate_run(const Schedule& schedule) {
   constexpr std::uint64_t kLoggedBytes = 1'500;  // in the logs of a leader and its followers
   constexpr std::uint64_t kReadBytes = 10;       // its latency
   constexpr std::uint64_t kHistoryBytes = 400;   // of an operation that `linearizable` keeps
-  constexpr Duration kCopyTime = 1'200ns;
-  constexpr Duration kOperationTime = 11us;
-  constexpr Duration kPollTime = 1'500ns;  // for each second of each replica with a leader
+  constexpr Duration kCopyTime = 3us;
+  constexpr Duration kOperationTime = 18us;
+  constexpr Duration kPollTime = 2'400ns;  // for each second of a pair of a leader and a follower
   if (!is_long_run(schedule)) return {};
   const std::uint64_t scale = std::max<std::uint32_t>(schedule.preload.scale, 1);
   const NodeOptions& node = schedule.node;
@@ -84,9 +84,12 @@ RunEstimate estimate_run(const Schedule& schedule) {
         reads * kReadBytes +
         (keeps_history ? std::min(operations, 3 * (operations - reads)) * kHistoryBytes : 0);
     out.time += kOperationTime * static_cast<std::int64_t>(operations);
+    const std::int64_t nodes = schedule.cluster.nodes;
+    const std::int64_t followers =
+        std::int64_t{node.partitioning.partitions} * (node.partitioning.replication - 1);
     if (replication.has_leader)
-      out.time += kPollTime * (workload->lasts.value_or(0s) / 1s) * node.partitioning.partitions *
-                  node.partitioning.replication;
+      out.time += kPollTime * (workload->lasts.value_or(0s) / 1s) *
+                  std::min(nodes * (nodes - 1), followers);
   }
   return out;
 }

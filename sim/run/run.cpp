@@ -10,6 +10,7 @@
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "model/unmet.hpp"
+#include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/invariants/judges.hpp"
 #include "sim/kernel/network/network.hpp"
@@ -107,6 +108,7 @@ class Runner final : public KernelListener {
     aftermath_.schedule = &schedule;
     aftermath_.machines = &machines_;
     observers_.add(machines_);
+    aftermath_.stages_moves = is_staged(schedule.node.partitioning);
     aftermath_.rebalance_delay = schedule.node.partitioning.rebalance_delay;
     for (const auto& [node, capacity] : schedule.cluster.capacities) {
       if (capacity == 0) aftermath_.without_data.push_back(node);
@@ -184,6 +186,10 @@ class Runner final : public KernelListener {
   void on_control(std::uint64_t id) override {
     setup_.is_under_way() ? setup_.on_control(id) : timeline_.on_control(id);
   }
+  void on_repair_sent(Address from, Address to, ByteView frame, const Tag& tag,
+                      std::uint64_t bytes) override {
+    if (costs_) costs_->ledger().on_sent(from, to, frame, tag, bytes);
+  }
 
  private:
   // Returns the trace that they need from the kernel, which does not exist yet.
@@ -225,18 +231,17 @@ class Runner final : public KernelListener {
   }
 
   [[nodiscard]] bool within_bounds() const {
-    return kernel_.events() < schedule_.limits.events &&
-           kernel_.next_event_at().time_since_epoch() <= schedule_.limits.virtual_time;
+    return kernel_.events() < events_max_ &&
+           kernel_.next_event_at().time_since_epoch() <= time_max_;
   }
 
   // Nothing but news, or the time passing `until`, gives a reason to look up from the events.
   [[nodiscard]] bool step_to_news(MonotonicTime until) {
-    const Limits& limits = schedule_.limits;
-    return kernel_.step_to_news(std::min(until, MonotonicTime(limits.virtual_time)), limits.events);
+    return kernel_.step_to_news(std::min(until, MonotonicTime(time_max_)), events_max_);
   }
 
   [[nodiscard]] End bound() const {
-    return kernel_.events() < schedule_.limits.events ? End::out_of_time : End::out_of_events;
+    return kernel_.events() < events_max_ ? End::out_of_time : End::out_of_events;
   }
 
   End set_up() {
@@ -294,10 +299,29 @@ class Runner final : public KernelListener {
   }
 
   // The end of the time that an invariant or a comparison allows for something to happen.
-  [[nodiscard]] MonotonicTime awaited() const {
-    const auto since = costs_ ? costs_->repairing_since() : std::nullopt;
-    return std::max<MonotonicTime>(judges_.waits_until(),
-                                   since ? *since + options_.repair_deadline : MonotonicTime{});
+  [[nodiscard]] MonotonicTime awaited() {
+    if (!costs_) return judges_.waits_until();
+    const auto since = costs_->repairing_since();
+    const MonotonicTime repair = std::max<MonotonicTime>(
+        awaited_pass(*costs_), since ? *since + options_.repair_deadline : MonotonicTime{});
+    // The default bounds are meant for runs that never end. They must not cut this wait short.
+    if (repair > kernel_.now()) {
+      const Limits usual;
+      if (schedule_.limits.events == usual.events) events_max_ = 40 * usual.events;
+      if (schedule_.limits.virtual_time == usual.virtual_time)
+        time_max_ = std::max(time_max_, repair.time_since_epoch() + usual.virtual_time);
+    }
+    return std::max<MonotonicTime>(judges_.waits_until(), repair);
+  }
+
+  // The next periodic pass, if it may still repair a copy. Otherwise a time that has passed.
+  [[nodiscard]] MonotonicTime awaited_pass(const Costs& costs) const {
+    if (options_.pass_deadline == Duration::zero()) return {};
+    const MonotonicTime last =
+        std::min<MonotonicTime>(costs.last_outage() + options_.pass_deadline,
+                                aftermath_.recovery_began + pass_cycle(schedule_.node));
+    const MonotonicTime next = last_phase_.next_pass().value_or(kForever);
+    return next <= last && costs.has_stale_copies() ? next : MonotonicTime{};
   }
 
   End read_replicas() {
@@ -472,6 +496,8 @@ class Runner final : public KernelListener {
   LastPhase last_phase_;
   std::optional<ReplicaReader> replica_reader_;
   Aftermath aftermath_;
+  std::uint64_t events_max_ = schedule_.limits.events;
+  Duration time_max_ = schedule_.limits.virtual_time;
   bool is_aborted_ = false;
 };
 

@@ -63,6 +63,8 @@ struct RunOptions {
   // A recovery phase that still makes progress at limits.settle goes on for up to this long.
   Duration extra_settle{};
   Provenance* provenance = nullptr;  // see causes/provenance.hpp
+  // With `costs`: stale copies get the periodic passes that are due within this time of an outage.
+  Duration pass_deadline{};
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

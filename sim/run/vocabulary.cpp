@@ -96,6 +96,7 @@ std::vector<Vocabulary::Plugin> workloads() {
 std::vector<Vocabulary::Preset> presets() {
   std::vector<Vocabulary::Preset> out;
   for (const PresetSpec& spec : Presets::all()) {
+    if (Mechanisms::find(spec.name) != nullptr) continue;
     out.push_back({std::string(spec.name), std::string(spec.help), std::string(spec.settings),
                    std::string(spec.caveat)});
   }

@@ -64,6 +64,14 @@ bool is_of_override(const Mark& mark) {
   return mark.source != nullptr && mark.source->lines.empty();
 }
 
+// A file without versions was written for another strategy than the one that a flag has chosen.
+void make_way_for_versions(Tree& file, const Tree& settings) {
+  const Tree* const said = file.find("versions");
+  if (said != nullptr && said->text == "none" && !is_of_override(said->mark) &&
+      settings.find("versions") != nullptr)
+    file.erase("versions");
+}
+
 // Parameters merge only with those of the same plugin.
 bool is_other_plugin(const Entry& preset, const Tree& said) {
   const bool holds_plugin =
@@ -205,6 +213,7 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
       settings->erase("replicate");
     }
     check_strategy(file, *settings, entry, notes, problems);
+    if (is_of_override(entry.mark)) make_way_for_versions(file, *settings);
     rest.push_back(*std::move(settings));
     if (preset->caveat.empty()) continue;
     notes.push_back("the preset `" + preset->name + "` " + preset->caveat +

@@ -12,6 +12,7 @@
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/print.hpp"
 #include "sim/scenario/format/read.hpp"
+#include "sim/scenario/incidents.hpp"
 #include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/path.hpp"
 #include "sim/scenario/presets.hpp"
@@ -334,7 +335,7 @@ namespace {
 std::string story_of(Tree tree) {
   for (const char* const other :
        {"name", "about", "seed", "trials", "expect", "check", "thresholds", "goal", "candidates",
-        "conditions", "measure", "published"}) {
+        "conditions", "incidents", "measure", "published"}) {
     tree.erase(other);
   }
   return print_yaml(in_order(tree));
@@ -383,8 +384,7 @@ std::vector<std::string> configure(Tree& file, const std::vector<Override>& over
 
 tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std::string& text,
                                               const Vocabulary& vocabulary,
-                                              const std::vector<Override>& overrides,
-                                              bool is_keyed) {
+                                              const std::vector<Override>& given, bool is_keyed) {
   Problems problems;
   std::vector<std::string> notes;
   std::optional<Tree> tree = Loader(vocabulary, problems, notes, is_keyed).load(file, text);
@@ -399,6 +399,12 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
     if (!about.empty()) tree->set("about", make_scalar(about, tree->mark));
   }
 
+  const std::vector<Override> overrides = apply_incident(*tree, given, vocabulary, problems);
+  if (!problems.empty()) return tl::unexpected(problems.take());
+  // The steps may all be in the incidents.
+  if (tree->find("incidents") != nullptr && tree->find("timeline") == nullptr)
+    tree->set("timeline", make_list({}, tree->mark));
+
   Tree unchanged;
   if (!overrides.empty()) {
     Problems replaced;  // the overrides may remove their cause
@@ -412,7 +418,7 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   impl->vocabulary = vocabulary;
   const std::vector<std::string> caveats = configure(*tree, overrides, *impl, problems);
   if (!is_keyed && gives_keys_to_model(*tree)) {
-    if (auto keyed = read_with(file, text, vocabulary, overrides, true)) return keyed;
+    if (auto keyed = read_with(file, text, vocabulary, given, true)) return keyed;
   }
   notes.insert(notes.end(), caveats.begin(), caveats.end());
   if (const Tree* const is = tree->find("sync"); is != nullptr && !overrides.empty()) {
@@ -450,8 +456,15 @@ tl::expected<Scenario, Diagnostics> read_scenario(const std::string& file, const
   // Overrides can contradict a candidate that is not going to run.
   if (!scenario || !overrides.empty()) return scenario;
   Diagnostics wrong;
-  const auto check = [&](const std::vector<Override>& changes, const std::string& where,
+  const std::vector<std::string>& incidents = scenario->question().incidents;
+  for (const std::string& name : incidents) {
+    auto variant = read_with(file, text, vocabulary, {{kIncidentPath, name}}, false);
+    if (!variant) return variant;
+  }
+  const auto check = [&](std::vector<Override> changes, const std::string& where,
                          const std::string& what) {
+    // The changes may concern a step that only the incidents have.
+    if (!incidents.empty()) changes.push_back({kIncidentPath, incidents.front()});
     const auto changed = read_with(file, text, vocabulary, changes, false);
     if (changed) return true;
     const Diagnostic& first = changed.error().front();

@@ -42,7 +42,7 @@ struct Diagnostic {
 using Diagnostics = std::vector<Diagnostic>;
 
 class FeatureSpace;  // sim/scenario/features/feature_space.hpp
-struct Tree;  // sim/scenario/yaml/tree.hpp
+struct Tree;         // sim/scenario/yaml/tree.hpp
 
 struct Override {
   std::string path;   // timeline.T4.after
@@ -64,6 +64,7 @@ struct ComparisonQuestion {
   Goal goal;
   std::vector<Candidate> candidates;
   std::vector<Condition> conditions;
+  std::vector<std::string> incidents{};  // empty once `incident` has chosen one
 };
 
 // A scenario that has been read and merged, but whose picks are open.

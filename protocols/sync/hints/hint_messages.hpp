@@ -30,4 +30,19 @@ struct HintDelivered {
   REJOIN_FIELDS(life, seq, target, accepted)
 };
 
+// Asks a silent node whether it is back, before the hints of `owner` are sent to it.
+struct HintProbe {
+  static constexpr MessageKind kind{Channel::sync, 15};
+  NodeId owner;
+  std::uint32_t number = 0;
+  REJOIN_FIELDS(owner, number)
+};
+
+struct HintProbeReply {
+  static constexpr MessageKind kind{Channel::sync, 16};
+  NodeId owner;
+  std::uint32_t number = 0;
+  REJOIN_FIELDS(owner, number)
+};
+
 }  // namespace rejoin::sync_detail

@@ -78,6 +78,8 @@ void HintReplay::adopt(const Hint& hint) {
   Line& line = lines_[hint.owner];
   line.waiting.insert(hint.seq);
   line.newest[hint.record.key] = hint.seq;
+  by_age_.emplace(hint.kept.time_since_epoch().count(), hint.seq);
+  must_check_owners_ |= hint.incarnation.is_none();
 }
 
 void HintReplay::forget(std::uint64_t seq, const std::string& how) {
@@ -97,6 +99,7 @@ void HintReplay::forget(std::uint64_t seq, const std::string& how) {
   if (newest != line.newest.end() && newest->second == seq) line.newest.erase(newest);
   line.under_way -= in_flight_.erase(seq);
   attempts_.erase(seq);
+  by_age_.erase({hint.kept.time_since_epoch().count(), seq});
   // Who owns its key now has it, unless that is its owner again.
   const bool held = held_elsewhere_.erase(seq) != 0 && !owns(hint.owner, hint.record.key);
   log_.end(seq, held ? kDelivered : how);
@@ -142,6 +145,7 @@ void HintReplay::heard(Address from) {
 
 void HintReplay::on_cluster_changed(const local::ClusterChanged& changed) {
   if (!log_.ready()) return;
+  must_check_owners_ = true;
   for (const auto* nodes : {&changed.joined, &changed.updated}) {
     for (const NodeId node : *nodes) {
       const auto line = lines_.find(node);
@@ -167,14 +171,25 @@ void HintReplay::take_back_lent() {
   }
 }
 
-// Every owner is worth a try, and what has become hopeless goes.
-void HintReplay::begin_round() {
-  std::vector<std::pair<std::uint64_t, std::string>> gone;
-  for (const auto& [seq, hint] : log_.hints()) {
-    if (in_flight_.contains(seq)) continue;
-    if (auto why = hopeless(hint)) gone.emplace_back(seq, *std::move(why));
+void HintReplay::drop_hopeless() {
+  const bool checks_all = std::exchange(must_check_owners_, false);
+  std::map<std::uint64_t, std::string> gone;
+  for (const auto& [kept, seq] : by_age_) {
+    std::optional<std::string> why = hopeless(log_.hints().at(seq));
+    if (!why && !checks_all) break;
+    if (!why) continue;
+    if (in_flight_.contains(seq)) {
+      must_check_owners_ |= checks_all;
+    } else {
+      gone.emplace(seq, *std::move(why));
+    }
   }
   for (const auto& [seq, why] : gone) forget(seq, why);
+}
+
+// Every owner is worth a try.
+void HintReplay::begin_round() {
+  drop_hopeless();
   for (auto& [owner, line] : lines_) {
     line.refused = false;
     line.probing = line.probing || !line.reachable;
@@ -240,6 +255,7 @@ void HintReplay::pump() {
       if (line.reachable) line.lent.insert(line.waiting.extract(*seq));
       continue;
     }
+    if (probe(hint.owner, targets)) continue;
     if (!take_permit(targets.front())) {
       last_served_ = NodeId(hint.owner.value - 1);  // It keeps its turn.
       break;
@@ -247,6 +263,33 @@ void HintReplay::pump() {
     send(hint, targets);
   }
   arm();
+}
+
+bool HintReplay::probe(NodeId owner, const std::vector<NodeId>& targets) {
+  Line& line = lines_[owner];
+  const auto doubted = std::ranges::find_if(targets, [&](NodeId target) {
+    return target == line.silent || (target == owner && line.probing);
+  });
+  if (doubted == targets.end()) return false;
+  line.reachable = false;
+  const MonotonicTime now = context_.env.now();
+  if (!line.probing && now < line.next_probe) return true;
+  line.next_probe = now + context_.options.fetch_timeout;
+  const HintProbe message{.owner = owner, .number = ++probes_[owner]};
+  context_.env.send_message(context_.member(*doubted)->address, Transport::stream, message,
+                            Purpose::repair, identity_of(message.number, owner));
+  return true;
+}
+
+bool HintReplay::on_probed(Address from, const HintProbeReply& reply) {
+  if (is_client(from)) return false;
+  const auto line = lines_.find(reply.owner);
+  if (line == lines_.end() || reply.number <= line->second.early_probes) return true;
+  line->second.probing = false;
+  line->second.silent = {};
+  line->second.reachable = true;
+  pump();
+  return true;
 }
 
 bool HintReplay::take_permit(NodeId target) {
@@ -376,7 +419,13 @@ void HintReplay::take_back_overdue() {
     if (sent.deadline <= context_.env.now()) overdue.push_back(seq);
   }
   for (const std::uint64_t seq : overdue) {
-    lines_[in_flight_.at(seq).owner].is_overdue = true;
+    const Sent& sent = in_flight_.at(seq);
+    Line& line = lines_[sent.owner];
+    line.is_overdue = true;
+    line.early_probes = probes_[sent.owner];
+    for (const NodeId target : sent.targets) {
+      if (target != context_.self) line.silent = target;
+    }
     take_back(seq);
   }
 }
@@ -422,6 +471,20 @@ void HintReplay::on_io(const IoDone& done) {
 void HintTaker::on_store_ready() {
   for (const auto& [key, message] : std::exchange(early_, {}))
     (void)on_delivery(key.first, message);
+  for (const auto& [key, probe] : std::exchange(early_probes_, {}))
+    (void)on_probe(key.first, probe);
+}
+
+bool HintTaker::on_probe(Address from, const HintProbe& probe) {
+  if (is_client(from)) return false;
+  if (!context_.store.ready()) {
+    if (early_probes_.size() < Outbox::kAnswersMax) early_probes_[{from, probe.owner}] = probe;
+  } else if (!answers_.full()) {
+    // Behind the answers to earlier hints, which then need not be sent again.
+    answers_.send(context_.store.last_sequence(), from, HintProbeReply{probe.owner, probe.number},
+                  identity_of(probe.number, probe.owner));
+  }
+  return true;
 }
 
 bool HintTaker::on_delivery(Address from, const HintDelivery& message) {

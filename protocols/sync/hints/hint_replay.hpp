@@ -13,8 +13,8 @@
 //    in its owner's place ends as delivered to them.
 // 2. No more than kInFlightMax hints are unanswered, and no more bytes are sent than the throttle
 //    allows, averaged over one hint.
-// 3. An owner that left a hint unanswered is sent nothing before it is heard of again, or the next
-//    round is due, which sends it one.
+// 3. A node that left a hint unanswered gets no further hint before it has answered a later probe.
+//    A probe carries no value. It is sent in each round, and when the node is heard of.
 //
 // Not here: files (hint_log.hpp).
 #pragma once
@@ -73,6 +73,7 @@ class HintReplay final : public HintKeeper {
   void on_cluster_changed(const local::ClusterChanged& changed);
   // False when no node that works would send it.
   [[nodiscard]] bool on_delivered(Address from, const HintDelivered& message);
+  [[nodiscard]] bool on_probed(Address from, const HintProbeReply& reply);
 
   void audit(const ArmedTimers& timers) const;
 
@@ -84,10 +85,13 @@ class HintReplay final : public HintKeeper {
     std::optional<MonotonicTime> missing;  // since when nothing was heard of it
     bool reachable = false;
     bool is_overdue = false;       // it is heard, but does not answer hints: one at a time
-    bool probing = false;          // it is only hoped to be: one hint at a time
+    bool probing = false;          // it is only hoped to be reachable
     std::set<std::uint64_t> lent;  // others own their keys now, and have them or are no members
     bool refused = false;          // it has another map than this node, or had
     std::size_t under_way = 0;
+    NodeId silent;  // it left one of these hints unanswered, and has not answered a probe since
+    std::uint32_t early_probes = 0;  // the number of the last probe before `silent` was set
+    MonotonicTime next_probe{};
 
     [[nodiscard]] bool may_be_sent() const {
       return reachable && !refused && !waiting.empty() &&
@@ -110,6 +114,9 @@ class HintReplay final : public HintKeeper {
   [[nodiscard]] std::vector<NodeId> targets_of(const Hint& hint) const;
   void note_heard(Address from);
   void begin_round();
+  void drop_hopeless();
+  // True if it has sent a probe, because one of the targets may still be away.
+  [[nodiscard]] bool probe(NodeId owner, const std::vector<NodeId>& targets);
   void take_back_lent();
   void make_room();
   // Nothing waits to be sent, or is under way: there may be hints that are lent.
@@ -140,6 +147,9 @@ class HintReplay final : public HintKeeper {
   MonotonicTime may_send_{};
   MonotonicTime next_round_{};
   Permit permit_;
+  std::map<NodeId, std::uint32_t> probes_;  // by owner
+  std::set<std::pair<WallTime::rep, std::uint64_t>> by_age_;
+  bool must_check_owners_ = true;  // otherwise only age can have made a hint hopeless
 };
 
 // The side of the owner.
@@ -149,6 +159,7 @@ class HintTaker {
 
   // False when it cannot be a hint for this node.
   [[nodiscard]] bool on_delivery(Address from, const HintDelivery& message);
+  [[nodiscard]] bool on_probe(Address from, const HintProbe& probe);
   void on_store_durable() { answers_.on_durable(); }
   void on_store_ready();
 
@@ -157,6 +168,7 @@ class HintTaker {
   Outbox answers_{context_};  // while it is full, hints are left unanswered
   // Those that arrived while the store was loading, by sender and sequence.
   std::map<std::pair<Address, std::uint64_t>, HintDelivery> early_;
+  std::map<std::pair<Address, NodeId>, HintProbe> early_probes_;
 };
 
 }  // namespace rejoin::sync_detail

@@ -69,7 +69,7 @@ std::vector<ParamSpec> params() {
                  "`incarnation` drops them",
                  {"node", "incarnation"}),
       param_spec("retry", ParamType::duration, "10s",
-                 "time between attempts to reach an unresponsive owner")
+                 "time between probes of an unresponsive owner; a probe carries no value")
           .as(ParamSpec::Role::pause),
       param_spec("lifetime", ParamType::duration, "0s",
                  "a stored hint is dropped at this age; 0s means the window"),

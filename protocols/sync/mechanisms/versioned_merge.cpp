@@ -16,6 +16,7 @@ std::string refuses(const NodeOptions& options, const Params& params) {
 std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
   AntiEntropy::Options options = anti_entropy_options(kName, params);
   options.transfer.means = Means::lists;
+  options.transfer.pulls_new_keys = params.get<std::string>("direction") != "local-keys";
   const bool conflict = params.get<std::string>("equal") == "conflict";
   options.transfer.distrusts_equal = conflict;
   if (conflict) options.merge = MergeRule::resolve;
@@ -24,6 +25,11 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 
 std::vector<ParamSpec> params() {
   std::vector<ParamSpec> out = anti_entropy_params("0s");
+  ParamSpec& direction = *std::ranges::find(out, "direction", &ParamSpec::name);
+  direction.choices.emplace_back("local-keys");
+  direction.help =
+      "`pull` fetches the records that this node lacks; `push` sends those that the peer lacks; "
+      "`local-keys` does both, but only for keys that this node already has";
   out.push_back(param_spec("equal", ParamType::choice, "same",
                            "two records with the same version are either equal or in conflict, and "
                            "each comparison resolves and stores a conflict again",

@@ -80,7 +80,9 @@ bool SourceClient::on_merkle(Address from, const MerkleTold& told) {
 }
 
 void SourceClient::compared(Session& session, const reconcile::Differences& found) {
-  if (session.how.pull) {
+  if (!session.how.pulls_new_keys) {
+    session.wanted = found.different;
+  } else if (session.how.pull) {
     std::merge(found.missing_here.begin(), found.missing_here.end(), found.different.begin(),
                found.different.end(), std::back_inserter(session.wanted));
   }

@@ -44,7 +44,8 @@ bool SourceClient::on_delta(Address from, DeltaReply reply) {
   if (MUTANT("delta-position-before-data"))
     deltas_.advance(partition, session->source, reply.reached);
   if (reply.needs_copy) {
-    ++context_.store.use().full_copies;
+    // A node that has most records sends their digests, and gets only the others.
+    if (!session->question.has_most) ++context_.store.use().full_copies;
     // The copy is read after the position was taken, so it has every change up to there.
     session->following.reset();
     session->phase = Phase::copying;

@@ -93,7 +93,11 @@ bool SourceServer::on_fetch(Address from, const FetchRequest& request) {
       const bool is_beyond = !request.until.empty() && record.key > request.until;
       if (is_beyond) reply.last = request.until;
       reply.more = is_beyond || room.full();
-      if (reply.more) return false;
+      if (reply.more) {
+        // This record only shows that more follow. The next chunk pays for reading it.
+        context_.store.use().read_bytes -= record.key.size() + value_size(record.value);
+        return false;
+      }
       if (is_known(request.known, record)) return true;
       room.add(record);
       reply.records.push_back(record);

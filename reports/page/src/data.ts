@@ -284,6 +284,7 @@ export interface Ghost {
 /** A candidate's bytes for a day. Each is a median, so the parts may not add up exactly. */
 export interface DailyTraffic {
   name: string;
+  disqualified: boolean;
   client: number;
   replication: number;
   upkeep: number;
@@ -293,7 +294,26 @@ export interface DailyTraffic {
   cross_zone: number | null;
 }
 
+export interface Candidate {
+  name: string;
+  rank: 'best' | 'tied' | 'beaten' | 'disqualified';
+  cost: number | null;
+  /** Bytes by what they were for. Null for an external system. */
+  ledger: Record<string, number> | null;
+  /** `result` is `ok`, or the harm; `command` repeats the run that shows it. */
+  incidents: { name: string; result: string; cause: string; evidence: string; command: string }[];
+}
+
 export interface Question {
+  /** For each condition, its candidates by rank. */
+  ranking: { condition: Record<string, string>; candidates: Candidate[] }[];
+  /** The metric of the goal, and its requirements. */
+  metric: string;
+  limits: { metric: string; at_least: number | null; at_most: number | null }[];
+  matrix_caption: string;
+  ledger_title: string;
+  /** The causes of disqualifications, a sentence each. */
+  whys: string[];
   /** A row for each candidate in each condition. */
   candidates: { heads: string[]; rows: string[][]; caption: string };
   warnings: string[];

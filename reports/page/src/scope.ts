@@ -25,12 +25,40 @@ export class Scope {
   }
 
   get x(): string {
-    return this.known(this.store.state.x) ?? this.known('repair_bytes') ?? this.names[0];
+    const goal = this.known(this.data.question?.metric ?? null);
+    return this.known(this.store.state.x) ?? goal ?? this.known('repair_bytes') ?? this.names[0];
   }
 
   get y(): string {
     const { y } = this.store.state;
-    return this.known(y) ?? this.known('stale_key_ns') ?? this.names[1] ?? this.names[0];
+    const { question } = this.data;
+    const limit = question?.limits.find(
+      (each) => (each.at_most || each.at_least) && each.metric !== question.metric,
+    );
+    return (
+      this.known(y) ??
+      this.known(limit?.metric ?? null) ??
+      this.known('stale_key_ns') ??
+      this.names[1] ??
+      this.names[0]
+    );
+  }
+
+  /** The bounds that the goal sets on a metric. */
+  limits(name: string): number[] {
+    return (this.data.question?.limits ?? [])
+      .flatMap((each) => (each.metric === name ? [each.at_least, each.at_most] : []))
+      .filter((bound) => bound !== null);
+  }
+
+  is_disqualified(strategy: Strategy, cell = this.cell): boolean {
+    const index = this.data.strategies.indexOf(strategy);
+    return this.data.question?.disqualified[index].includes(cell) ?? false;
+  }
+
+  /** Its name, wherever a cost of it is shown. */
+  label(strategy: Strategy, cell = this.cell): string {
+    return strategy.name + (this.is_disqualified(strategy, cell) ? ' (disqualified)' : '');
   }
 
   get names(): string[] {

@@ -174,3 +174,29 @@ test('what the program embeds is what src builds to', { skip }, async () => {
       `${file}: npm run build, and commit dist`,
     );
 });
+
+test(
+  'the matrix comes first and fits a phone, and the charts show the goal',
+  { skip },
+  async () => {
+    const file = join(folder, 'matrix.html');
+    const words = ['compare', 'which-sync', '--seeds', '1', '--out', `html=${file}`];
+    assert.equal(spawnSync(program, words, { cwd: folder }).status, 0);
+    const { page, close } = await open(browser, pathToFileURL(file).href);
+    await page.setViewportSize({ width: 390, height: 844 });
+    await settle(page);
+    const cells = page.locator('table').first().locator('td');
+    assert.equal(await cells.count(), 8 * 7);
+    const boxes = await cells.evaluateAll((all) =>
+      all.map((each) => each.getBoundingClientRect().toJSON()),
+    );
+    assert.ok(boxes[0].bottom < 844 && boxes.every((box) => box.right <= 390));
+    await page.locator('.matrix button', { hasText: '50 keys never repaired' }).first().click();
+    assert.match(await page.locator('.matrix .cause').textContent(), /node-3.*--set incident=/s);
+    for (const chart of ['[aria-labelledby=ledger]', '[aria-labelledby=daily]', 'svg.map'])
+      assert.equal(await page.locator(`${chart} .disqualified`).count(), 6, chart);
+    assert.equal(await page.getByLabel('x axis').inputValue(), 'outage_day_bytes');
+    assert.equal(await page.locator('svg.map .limit').count(), 1);
+    await close();
+  },
+);

@@ -36,6 +36,7 @@ struct Selection {
   // stand for. These apply before `overrides`.
   std::string maelstrom_flags = {};
   std::vector<sim::Override> maelstrom_overrides = {};
+  bool is_compared = false;  // with other strategies, which must all get the same versions
 };
 
 // `error: WHAT`, and `  hint: HINT` unless that is empty.

@@ -50,11 +50,41 @@ void warn_about_host(const Job& job) {
   if (has_warned) print_error("warning: " + warning + "\n");
 }
 
+// The scenario with versions, if --sync fails only because the file has none.
+std::optional<sim::Scenario> with_needed_versions(const std::string& file,
+                                                  const Selection& selection) {
+  std::vector<sim::Override> overrides = overrides_of(selection);
+  const auto is_versions = [](const sim::Override& each) {
+    return same_name(each.path, "versions");
+  };
+  if (!selection.sync || selection.is_compared || std::ranges::any_of(overrides, is_versions))
+    return std::nullopt;
+  const auto plain = sim::load_scenario(file, vocabulary());
+  if (!plain) return std::nullopt;
+  const auto schedule = plain->materialise(plain->seed());
+  if (!schedule || schedule->node.store.versions != VersionScheme::none) return std::nullopt;
+  overrides.push_back(simplest_versions());
+  auto scenario = sim::load_scenario(file, vocabulary(), overrides);
+  if (!scenario) return std::nullopt;
+  print_note("--sync " + *selection.sync +
+             " needs versions, so this uses `versions: " + overrides.back().value + "`");
+  return *std::move(scenario);
+}
+
 tl::expected<Job, std::string> load_file(const std::string& typed, const Selection& selection,
                                          const std::vector<sim::Override>& overrides, Seeds seeds) {
   const std::string file = sim::file_meant(typed);
   auto scenario = sim::load_scenario(file, vocabulary(), overrides);
-  if (!scenario) return tl::unexpected(text_of(scenario.error()));
+  if (!scenario) {
+    auto versioned = with_needed_versions(file, selection);
+    if (!versioned) return tl::unexpected(text_of(scenario.error()));
+    scenario = *std::move(versioned);
+  }
+  if (const auto& names = scenario->question().incidents;
+      !names.empty() && !selection.is_compared) {
+    print_note("only `rejoin compare` runs all `incidents`; choose one with --set incident=" +
+               names.front());
+  }
   for (const std::string& note : scenario->notes()) print_note(note);
   if (seeds != Seeds::run_here) {
     for (const Diagnosis& each : scenario->warnings()) print_note(each.says, "warning");

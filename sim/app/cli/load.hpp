@@ -30,6 +30,11 @@ struct Job {
 // What --system, --sync and --set change, in the order in which it applies.
 [[nodiscard]] std::vector<sim::Override> overrides_of(const Selection& selection);
 
+// For a mechanism that cannot work without versions.
+[[nodiscard]] inline sim::Override simplest_versions() {
+  return {"versions", "timestamp"};
+}
+
 // The mechanisms as --sync takes them: `none`, `rejoin-sync+read-repair`.
 [[nodiscard]] std::string sync_of(const Schedule& schedule);
 

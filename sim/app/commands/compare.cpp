@@ -13,8 +13,8 @@
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/cli/terminal.hpp"
-#include "sim/app/commands/compare_mixed.hpp"
-#include "sim/app/commands/compare_plan.hpp"
+#include "sim/app/compare/mixed.hpp"
+#include "sim/app/compare/plan.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/baselines.hpp"
 #include "sim/app/outputs/outputs.hpp"
@@ -49,12 +49,21 @@ const Formats<Analysed> kFormats = {
      }}};
 
 // A candidate gets as much time to catch up as the goal allows.
-Duration repair_deadline(const Goal& goal) {
+Duration repair_limit(const Goal& goal) {
   Duration out{};
   for (const Requirement& each : goal.require) {
     if (each.metric == "redundant_after_ns" || each.metric == "converged_after_ns")
       out = std::max(out, Duration(each.at_most.value_or(0)));
   }
+  return out;
+}
+
+Duration pass_deadline(const Goal& goal) {
+  return repair_limit(goal) == 0ns ? 24h : repair_limit(goal);
+}
+
+Duration repair_deadline(const Goal& goal) {
+  Duration out = repair_limit(goal);
   constexpr Duration kWithoutLimit = 1h;
   if (out == 0ns &&
       (goal.minimize == "redundant_after_ns" || goal.minimize == "converged_after_ns"))
@@ -79,7 +88,8 @@ sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand&
                   .dispatch = guarded_dispatch(),
                   .costs = true,
                   .repair_deadline = repair_deadline(plan.record.goal),
-                  .extra_settle = plan.record.goal.is_asked ? 1h : 0h},
+                  .extra_settle = plan.record.goal.is_asked ? 1h : 0h,
+                  .pass_deadline = pass_deadline(plan.record.goal)},
           .interrupted = is_interrupted,
           .scale = plan.record.scale,
           .full_size_jobs = plan.size.full_size_jobs,
@@ -117,14 +127,13 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
     sources.save(finished);
     saved = progress_seconds();
   };
-  if (record.is_raced || plan.size.confirms) {
-    options.next_round = [&](const sim::Compared& so_far) {
-      enter_runs(so_far, record);
-      std::vector<sim::CompareTask> tasks;
-      if (record.is_raced) tasks = sim::next_seeds(record);
-      return tasks.empty() && plan.size.confirms ? sim::next_confirmations(record) : tasks;
-    };
-  }
+  options.next_round = [&](const sim::Compared& so_far) {
+    enter_runs(so_far, record);
+    std::vector<sim::CompareTask> tasks;
+    if (record.is_raced) tasks = sim::next_seeds(record);
+    if (tasks.empty() && plan.size.confirms) tasks = sim::next_confirmations(record);
+    return tasks.empty() ? sim::next_explanations(record) : tasks;
+  };
   std::optional<sim::MasterFailure> failure;
   if (command.spread) {
     options.elsewhere = [&](auto& tasks, sim::FinishedRuns& runs, const sim::GoesOn& goes_on) {
@@ -299,7 +308,8 @@ std::vector<Vary> read_vary(Args& args) {
     } else if (same_name(vary.path, "seed") || same_name(vary.path, "trials")) {
       args.reject("--vary", vary.path, "has a flag of its own", "--seeds N or A..B");
     } else if (const std::string section = normal_name(vary.path.substr(0, vary.path.find('.')));
-               section == "goal" || section == "candidates" || section == "conditions") {
+               section == "goal" || section == "candidates" || section == "conditions" ||
+               same_name(vary.path, "incidents")) {
       args.reject("--vary", vary.path, "is no setting of a run", "--set changes it");
     } else if (std::ranges::any_of(out,
                                    [&](auto& other) { return same_name(other.path, vary.path); })) {
@@ -360,17 +370,18 @@ void read_subjects(Args& args, CompareCommand& command) {
 
 Action read_flags(Args& args) {
   constexpr std::uint64_t kSeedsMax = 1'000'000;
-  CompareCommand command{
-      .selection = {.files = args.all("FILE"), .overrides = read_overrides(args)},
-      .vary = read_vary(args),
-      .seeds = args.seed_range("--seeds", kSeedsMax),
-      .jobs = read_jobs(args),
-      .reference = args.text("--reference"),
-      .metrics = read_metrics(args),
-      .save_baseline = read_baseline_name(args, "--save-baseline"),
-      .baseline = read_baseline_name(args, "--baseline"),
-      .outputs = read_outputs(args, infos_of(kFormats)),
-      .verbose = args.has("--verbose")};
+  CompareCommand command{.selection = {.files = args.all("FILE"),
+                                       .overrides = read_overrides(args),
+                                       .is_compared = true},
+                         .vary = read_vary(args),
+                         .seeds = args.seed_range("--seeds", kSeedsMax),
+                         .jobs = read_jobs(args),
+                         .reference = args.text("--reference"),
+                         .metrics = read_metrics(args),
+                         .save_baseline = read_baseline_name(args, "--save-baseline"),
+                         .baseline = read_baseline_name(args, "--baseline"),
+                         .outputs = read_outputs(args, infos_of(kFormats)),
+                         .verbose = args.has("--verbose")};
   read_subjects(args, command);
   args.forbid_empty({"--on", "--chunk", "--chunk-size", "--attempts", "--tasks"});
   command.has_seeds = args.has("--seeds");
@@ -394,8 +405,10 @@ const bool kRegistered = Commands::add(
      .details =
          "Every strategy gets the same faults, clients and delays, so differences are paired by "
          "seed and have 95% confidence intervals. The report recommends the strategy that best "
-         "meets the file's `goal`. The file's expectations are ignored.",
-     .examples = {{"compare compare/outages",
+         "meets the file's `goal`. Violations that the file expects disqualify no strategy.",
+     .examples = {{"compare which-sync",
+                   "Show which of the usual sync designs survive six common incidents."},
+                  {"compare compare/outages",
                    "Recommend one of the file's candidates for each length of outage."},
                   {"compare compare/rejoin --sync none,rejoin-sync,merkle",
                    "Compare three strategies over 30 seeds."},

@@ -102,7 +102,10 @@ std::vector<ListEntry> replications() {
 // Its settings, line by line: mechanisms in their order, and what else it says.
 std::vector<ListEntry> presets() {
   static constexpr std::string_view kItem = "  - ";
-  return entries_of(Presets::all(), [](const PresetSpec& spec, ListEntry& entry) {
+  std::vector<PresetSpec> visible(Presets::all().begin(), Presets::all().end());
+  std::erase_if(visible,
+                [](const PresetSpec& each) { return Mechanisms::find(each.name) != nullptr; });
+  return entries_of(visible, [](const PresetSpec& spec, ListEntry& entry) {
     for (const std::string& line : split_at('\n', spec.settings)) {
       if (line.starts_with(kItem)) {
         entry.notes.emplace_back("sync", line.substr(kItem.size()));

@@ -79,7 +79,7 @@ Words unused_parts(const sim::Tree& file) {
                                  "check",      "expect",          "limits",
                                  "measure",    "trials",          "thresholds",
                                  "candidates", "conditions",      "goal",
-                                 "fifo",       "published"}) {
+                                 "fifo",       "published",       "incidents"}) {
     const sim::Tree* part = &file;
     for (const std::string& key : split_at('.', path))
       part = part == nullptr ? nullptr : part->find(key);

@@ -4,7 +4,6 @@
 
 #include "model/text/listing.hpp"
 #include "protocols/sync/mechanism.hpp"
-#include "protocols/sync/preset.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/run/systems/promises.hpp"
@@ -39,7 +38,7 @@ const MechanismSpec* other_mechanism(const RunRecord& record, const Schedule& sc
 
 // A preset says more than its mechanisms: without it, other things change, too.
 bool names_preset(const std::optional<std::string>& sync) {
-  return sync && std::ranges::any_of(Presets::all(),
+  return sync && std::ranges::any_of(vocabulary().presets,
                                      [&](auto& each) { return same_name(*sync, each.name); });
 }
 

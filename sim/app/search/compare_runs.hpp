@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/app/commands/compare_plan.hpp"
+#include "sim/app/compare/plan.hpp"
 #include "sim/app/search/spread.hpp"
 #include "sim/explore/compare/compare.hpp"
 

@@ -11,7 +11,9 @@
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/explore/compare/pass_price.hpp"
+#include "sim/explore/explain/explain.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/run/metrics/upkeep.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/verdict.hpp"
 
@@ -25,11 +27,33 @@ ComparedRun without_end(std::string why) {
   return out;
 }
 
+Duration late_period(const Schedule& schedule, const RunOptions& options) {
+  std::set<Duration> periods;
+  for (const SyncOptions::Mechanism& each : schedule.node.sync.mechanisms)
+    periods.insert(pass_period(each));
+  periods.erase(0ns);
+  const bool has_passes = !periods.empty() && pass_cycle(schedule.node) != 0ns;
+  return has_passes && *periods.begin() > options.pass_deadline ? *periods.begin() : 0ns;
+}
+
+ComparedRun explained_run(Schedule schedule, const std::string& invariant,
+                          const RunOptions& options) {
+  if (std::ranges::count(schedule.check, invariant) == 0) schedule.check.push_back(invariant);
+  RunRecord record = checked_run(schedule, options);
+  std::erase_if(record.violations,
+                [&](const Violation& each) { return each.invariant != invariant; });
+  if (!record.violations.empty()) add_causes(schedule, options, record);
+  ComparedRun out;
+  out.why = record.causes[invariant];
+  return out;
+}
+
 ComparedRun run_of(const Scenario& scenario, const CompareTask& task,
                    const CompareOptions& options) {
   auto schedule = draw_runnable(scenario, Variation::of_seed(task.seed));
   if (!schedule) return without_end(schedule.error());
   schedule->preload.scale = task.is_full_size ? 1 : options.scale;
+  if (!task.explains.empty()) return explained_run(*schedule, task.explains, options.run);
   return compared_run(*schedule, options.run, options.prices_passes);
 }
 
@@ -42,7 +66,7 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
   out.seeds = 0;
   for (const CompareTask& task : asked) {
     const auto run = finished.find(task);
-    if (run == finished.end()) continue;
+    if (run == finished.end() || !task.explains.empty()) continue;
     if (task.is_full_size) {
       out.confirmations.push_back({task.strategy, task.cell, run->second});
       continue;
@@ -57,6 +81,13 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
   for (const auto& seeds : grid) {
     for (std::size_t i = 0; i < out.seeds; ++i)
       out.runs.push_back(i < seeds.size() ? *seeds[i] : skipped);
+  }
+  for (const CompareTask& task : asked) {
+    if (task.explains.empty() || !finished.contains(task)) continue;
+    ComparedRun& run =
+        out.runs[(task.strategy * cells + task.cell) * out.seeds + task.seed - asked.front().seed];
+    run.explained = task.explains;
+    run.why = finished.at(task).why;
   }
 }
 
@@ -90,8 +121,13 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
   std::map<std::string, bool> broken;
   for (const Violation& each : record.violations)
     broken[each.invariant] |= promises_all || each.is_guaranteed;
-  for (const auto& [name, is_promised] : broken)
-    out.broken.push_back({name, is_promised, std::ranges::count(schedule.check, name) != 0});
+  for (const auto& [name, is_promised] : broken) {
+    const bool is_listed = std::ranges::count(schedule.check, name) != 0 &&
+                           std::ranges::count(schedule.expect.violates, name) == 0;
+    out.broken.push_back({name, is_promised, is_listed});
+  }
+  out.late_period = late_period(schedule, options);
+  out.is_replayable = schedule.preload.scale <= 1 && is_cheap_to_replay(schedule, record);
   if (out.end == RunEnd::whole) {
     out.metrics = record.metrics;
     out.staleness = record.staleness;

@@ -31,8 +31,10 @@ struct CompareTask {
   std::size_t cell = 0;
   std::size_t strategy = 0;
   bool is_full_size = false;  // a confirmation of scaled runs
+  std::string
+      explains{};  // an invariant: the task repeats a run, only for the cause of its violation
   friend auto operator<=>(const CompareTask&, const CompareTask&) = default;
-  REJOIN_FIELDS(seed, cell, strategy, is_full_size)
+  REJOIN_FIELDS(seed, cell, strategy, is_full_size, explains)
 };
 using FinishedRuns = std::map<CompareTask, ComparedRun>;
 

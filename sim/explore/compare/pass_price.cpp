@@ -14,6 +14,7 @@ namespace {
 struct Pass {
   std::int64_t bytes = 0;
   std::int64_t cross_zone_bytes = 0;
+  Ledger ledger{};
 };
 
 // Only the steps that create the data remain.
@@ -41,21 +42,27 @@ std::optional<Pass> measure(Schedule schedule, std::size_t mechanism, Duration p
                                .action = action::Wait{},
                                .where = {}});
   schedule.limits.virtual_time = 2 * period - 1s;
-  CostDetails::Metrics without =
-      has_steps ? run(schedule, options).metrics : CostDetails::Metrics{};
+  RunRecord without = has_steps ? run(schedule, options) : RunRecord{};
   schedule.node.sync.mechanisms[mechanism].params.set("period", period);
-  CostDetails::Metrics with = run(schedule, options).metrics;
+  RunRecord with = run(schedule, options);
   const auto more = [&](const char* name) {
-    return with[name].value_or(0) - without[name].value_or(0);
+    return with.metrics[name].value_or(0) - without.metrics[name].value_or(0);
   };
   if (more("repairs_started") <= 0 || more("repairs_started") != more("repairs_completed"))
     return std::nullopt;
-  return Pass{more("repair_bytes"), more("repair_cross_zone_bytes")};
+  return Pass{
+      more("repair_bytes"), more("repair_cross_zone_bytes"),
+      with.cost_details.ledgers["repair_bytes"] - without.cost_details.ledgers["repair_bytes"]};
 }
 
-void charge(const Pass& pass, Duration period, Duration run_length, CostDetails::Metrics& costs) {
-  const auto add = [&costs](const char* name, std::int64_t bytes) {
-    if (costs.contains(name)) costs[name] = costs[name].value_or(0) + bytes;
+void charge(const Pass& pass, Duration period, Duration run_length, CostDetails::Metrics& costs,
+            std::map<std::string, Ledger>& ledgers) {
+  const auto add = [&](const char* name, std::int64_t bytes) {
+    if (!costs.contains(name)) return;
+    const std::int64_t before = costs[name].value_or(0);
+    ledgers[name] = ledgers[name].scaled_to(before) + pass.ledger.scaled_to(bytes) -
+                    pass.ledger.scaled_to(-bytes);
+    costs[name] = before + bytes;
   };
   const auto day =
       static_cast<std::int64_t>(prorated(static_cast<std::uint64_t>(pass.bytes), period, 24h));
@@ -93,7 +100,8 @@ void price_passes(const Schedule& schedule, const RunOptions& options, RunRecord
     for (Duration room = 30s; !pass && room < 6h; room *= 8)
       pass = pass_price::measure(quiet, i, loaded.time_since_epoch() + room, options);
     if (!pass) return;
-    pass_price::charge(*pass, period, record.virtual_end.time_since_epoch(), costs);
+    pass_price::charge(*pass, period, record.virtual_end.time_since_epoch(), costs,
+                       record.cost_details.ledgers);
   }
   for (const auto& [name, bytes] : costs) record.metrics[name] = bytes;
 }

@@ -4,11 +4,11 @@
 #include <cstdlib>
 #include <map>
 
-#include "model/math.hpp"
 #include "model/params.hpp"
 #include "model/text/listing.hpp"
+#include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
-#include "reports/terminal/page.hpp"
+#include "sim/explore/compare/qualification.hpp"
 
 namespace rejoin::sim {
 
@@ -16,9 +16,7 @@ namespace ranking {
 namespace {
 
 using reports::kNever;
-using reports::MetricValues;
 using Kind = Defeat::Kind;
-using Runs = std::vector<const ComparedRun*>;
 
 // Whether the operator chooses it together with the strategy.
 bool is_parameter(const VariedPath& varied) {
@@ -42,188 +40,35 @@ std::string candidate_name(const ComparisonRecord& record, std::size_t strategy,
   return parameters.empty() ? name : name + " (" + parameters + ")";
 }
 
-Runs runs_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
-  Runs out;
-  for (const ComparedRun& run : reports::runs_of(record, candidate.strategy, candidate.cell)) {
-    if (run.end != RunEnd::skipped) out.push_back(&run);
+// The incidents in which it fails, and those of them in which it does worse than miss a time limit.
+std::pair<int, int> distance_from_goal(const ComparisonRecord& record,
+                                       const RankedCandidate& candidate) {
+  std::pair<int, int> out;
+  for (const RankedCandidate& each : candidate.incidents) {
+    if (!each.defeat) continue;
+    const bool is_only_slow =
+        (each.defeat->kind == Kind::above_limit && each.defeat->subject.ends_with("_ns")) ||
+        reports::waits_for_pass(*each.defeat, reports::witness_of(record, each));
+    ++out.first;
+    out.second += is_only_slow ? 0 : 1;
   }
   return out;
 }
 
-// Invariant 5.
-std::optional<std::int64_t> ranked_value(const ComparedRun& run, const std::string& metric) {
-  static_assert(kNever == Duration::max().count());
-  const auto& latencies = run.details.latencies_with_failures;
-  return latencies.contains(metric) ? latencies.at(metric) : reports::metric_of(run, metric);
-}
-
-// Of the runs that measured it.
-std::vector<std::int64_t> sorted_values(const Runs& runs, const std::string& metric) {
-  MetricValues values;
-  for (const ComparedRun* run : runs) values.push_back(ranked_value(*run, metric));
-  return reports::sorted_of(values);
-}
-
-std::optional<Defeat> unmet(const Requirement& wanted, const Runs& runs) {
-  const std::vector<std::int64_t> sorted = sorted_values(runs, wanted.metric);
-  const auto defeat = [&](Kind kind, std::int64_t worst, std::ptrdiff_t seeds) {
-    return Defeat{.kind = kind,
-                  .subject = wanted.metric,
-                  .value = worst,
-                  .seeds = static_cast<std::uint64_t>(seeds) % runs.size()};
-  };
-  if (sorted.size() < runs.size() && !wanted.is_default)
-    return defeat(Kind::unmeasured, 0, std::ssize(runs) - std::ssize(sorted));
-  if (sorted.empty()) return std::nullopt;
-  if (sorted.back() == kNever) return defeat(Kind::never, 0, std::ranges::count(sorted, kNever));
-  if (wanted.at_most && sorted.back() > *wanted.at_most)
-    return defeat(Kind::above_limit, sorted.back(),
-                  sorted.end() - std::ranges::upper_bound(sorted, *wanted.at_most));
-  if (wanted.at_least && sorted.front() < *wanted.at_least)
-    return defeat(Kind::below_limit, sorted.front(),
-                  std::ranges::lower_bound(sorted, *wanted.at_least) - sorted.begin());
-  return std::nullopt;
-}
-
-// Names the first violated invariant that `counts`.
-template <class Counts>
-std::optional<Defeat> violation(const Runs& runs, Counts counts) {
-  std::map<std::string, std::uint64_t> seeds;
-  for (const ComparedRun* run : runs) {
-    for (const BrokenInvariant& each : run->broken) {
-      if (counts(each)) ++seeds[each.invariant];
-    }
+// Invariant 3. The candidates are in the order of their costs.
+void order_close_ones(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates) {
+  const auto end =
+      std::find_if(candidates.begin() + 1, candidates.end(), [&](const RankedCandidate& each) {
+        return each.defeat || !are_close(each.ranked_cost(), candidates.front().ranked_cost());
+      });
+  const std::span close(candidates.begin(), end);
+  if (close.size() == 1) return;
+  for (RankedCandidate& each : close) {
+    each.rank = CandidateRank::tied;
+    each.tie_cost = reports::typical_value(record, each, "outage_day_bytes");
   }
-  if (seeds.empty()) return std::nullopt;
-  return Defeat{.kind = Kind::violation,
-                .subject = seeds.begin()->first,
-                .seeds = seeds.begin()->second % runs.size()};
-}
-
-// The limits, moved outwards by `percent`.
-Requirement widened(Requirement wanted, std::int64_t percent) {
-  const auto margin = [percent](std::int64_t limit) {
-    return static_cast<std::int64_t>(std::abs(static_cast<double>(limit)) / 100 *
-                                     static_cast<double>(percent));
-  };
-  if (wanted.at_most)
-    *wanted.at_most += std::min(margin(*wanted.at_most), kNever - *wanted.at_most);
-  if (wanted.at_least) *wanted.at_least -= margin(*wanted.at_least);
-  return wanted;
-}
-
-// The runs may miss the limits by `percent`.
-std::optional<Defeat> disqualification(const Goal& goal, const Runs& runs, std::int64_t percent) {
-  if (std::ranges::any_of(runs, [](const ComparedRun* run) { return run->end != RunEnd::whole; }))
-    return Defeat{.kind = Kind::invalid_run};
-  if (auto broken = violation(runs, [](const auto& each) { return each.promised; })) return broken;
-  for (const Requirement& wanted : goal.require) {
-    if (auto missed = unmet(widened(wanted, percent), runs)) return missed;
-  }
-  if (auto missing = unmet({.metric = goal.minimize}, runs)) return missing;
-  return violation(runs, [&goal](const BrokenInvariant& each) {
-    return each.is_listed && std::ranges::count(goal.tolerate, each.invariant) == 0;
-  });
-}
-
-// Whether the outcome could change if the run's times were shorter by their possible error.
-bool depends_on_exact_time(const Goal& goal, const ComparedRun& run) {
-  const std::int64_t error = run.details.time_error.count();
-  const auto time_of = [&run](const std::string& metric) {
-    return metric.ends_with("_ns") ? ranked_value(run, metric).value_or(kNever) : kNever;
-  };
-  return time_of(goal.minimize) / 100 * kEstimateErrorPercent < error ||
-         std::ranges::any_of(goal.require, [&](const Requirement& each) {
-           return each.at_most && time_of(each.metric) > *each.at_most &&
-                  time_of(each.metric) - error <= *each.at_most;
-         });
-}
-
-std::string doubt_about(const Goal& goal, const Runs& scaled) {
-  for (const ComparedRun* run : scaled) {
-    if (run->details.has_blocked_clients) return "timeouts would hold back its clients";
-    if (!run->details.missed_rate.empty()) return "its clients would not reach their rate";
-    if (depends_on_exact_time(goal, *run)) return "it would notice sooner that a node is back";
-  }
-  return {};
-}
-
-void assess(const ComparisonRecord& record, RankedCandidate& candidate) {
-  const Goal& goal = record.goal;
-  const Runs runs = ranking::runs_of(record, candidate);
-  const ComparedRun* const full = record.at_full_size(candidate.strategy, candidate.cell);
-  candidate.defeat = disqualification(goal, runs, full == nullptr ? 0 : kEstimateErrorPercent);
-  candidate.is_near_limit =
-      record.scale > 1 && candidate.defeat && !disqualification(goal, runs, kEstimateErrorPercent);
-  if (record.scale > 1) candidate.doubt = doubt_about(goal, runs);
-  if (full != nullptr && (!candidate.defeat || !candidate.doubt.empty())) {
-    candidate.defeat = disqualification(goal, {full}, 0);
-    if (candidate.defeat) candidate.defeat->is_at_full_size = true;
-  }
-  candidate.rank = candidate.defeat ? CandidateRank::disqualified : CandidateRank::beaten;
-  candidate.seeds = runs.size();
-  if (full != nullptr) candidate.full_size_cost = ranked_value(*full, goal.minimize);
-  const std::vector<std::int64_t> sorted = sorted_values(runs, goal.minimize);
-  if (sorted.empty()) return;
-  candidate.cost = reports::nearest_rank(sorted, 50);
-  std::vector<reports::Paired> seeds;
-  seeds.reserve(sorted.size());
-  for (const std::int64_t cost : sorted) seeds.push_back({.value = cost, .seed = seeds.size()});
-  if (const auto interval = reports::median_interval(std::move(seeds)))
-    candidate.interval = RankedCandidate::Interval{interval->low, interval->high};
-}
-
-struct Service {
-  std::int64_t offered = 0;
-  std::int64_t served = 0;
-};
-
-// The sums of its first `seeds` runs.
-Service service_of(const ComparisonRecord& record, const RankedCandidate& candidate,
-                   std::uint64_t seeds) {
-  Service sum;
-  const ComparedRun* const full =
-      candidate.doubt.empty() ? nullptr : record.at_full_size(candidate.strategy, candidate.cell);
-  for (const ComparedRun& each : reports::runs_of(record, candidate.strategy, candidate.cell)
-                                     .first(static_cast<std::size_t>(seeds))) {
-    const ComparedRun& run = full == nullptr ? each : *full;
-    const std::int64_t operations = reports::metric_of(run, "operations").value_or(0);
-    sum.offered += operations;
-    sum.served += operations - std::max(reports::metric_of(run, "failed_operations").value_or(0),
-                                        std::min(run.details.held_up_operations, operations));
-  }
-  return sum;
-}
-
-bool is_clearly_less(const Service& own, const Service& rival) {
-  constexpr std::int64_t kShortfallPercentMax = 5;
-  // Candidates with other clients draw other arrivals. This is three standard deviations of that.
-  const auto noise = static_cast<std::int64_t>(
-      3 * integer_sqrt(static_cast<std::uint64_t>(own.offered + rival.offered)));
-  const std::int64_t by_chance = std::clamp<std::int64_t>(rival.offered - own.offered, 0, noise);
-  return rival.served - own.served - by_chance > rival.served * kShortfallPercentMax / 100;
-}
-
-// Invariant 5. Two candidates are compared on the seeds that both have run.
-void require_same_service(const ComparisonRecord& record,
-                          std::vector<RankedCandidate>& candidates) {
-  std::vector<RankedCandidate> rivals = candidates;
-  std::erase_if(rivals, [](const RankedCandidate& each) { return each.defeat.has_value(); });
-  for (RankedCandidate& each : candidates) {
-    for (const RankedCandidate& rival : rivals) {
-      if (each.defeat) break;
-      const std::uint64_t seeds = std::min(each.seeds, rival.seeds);
-      const Service own = service_of(record, each, seeds);
-      const Service most = service_of(record, rival, seeds);
-      if (!is_clearly_less(own, most)) continue;
-      const auto runs = static_cast<std::int64_t>(seeds);
-      each.rank = CandidateRank::disqualified;
-      each.defeat = Defeat{.kind = Kind::less_service,
-                           .subject = rival.name,
-                           .value = own.served / runs,
-                           .best = most.served / runs};
-    }
-  }
+  std::ranges::stable_sort(
+      close, {}, [](const RankedCandidate& each) { return each.tie_cost.value_or(kNever); });
 }
 
 void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates) {
@@ -231,6 +76,10 @@ void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidat
     return std::pair(each.rank, oriented(record.goal, each.ranked_cost()).value_or(kNever));
   };
   std::ranges::stable_sort(candidates, {}, merit);
+  std::ranges::stable_sort(candidates, {}, [&record](const RankedCandidate& each) {
+    return distance_from_goal(record, each);
+  });
+  order_close_ones(record, candidates);
   RankedCandidate& best = candidates.front();
   if (best.rank == CandidateRank::disqualified) return;
   best.rank = CandidateRank::best;
@@ -241,13 +90,7 @@ void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidat
     const bool is_tied = best.is_refuted() || other.is_refuted()
                              ? other.ranked_cost() == best.ranked_cost()
                              : reports::sign_of(more) != '>';
-    // With little noise, even a difference that nobody would care about is significant.
-    constexpr std::int64_t kNegligiblePart = 1'000;
-    const auto cost = other.ranked_cost();
-    const auto least = best.ranked_cost();
-    const bool is_close =
-        cost && least && std::abs(*cost - *least) < std::abs(*least) / kNegligiblePart;
-    if (is_tied || is_close) {
+    if (is_tied) {
       other.rank = CandidateRank::tied;
       continue;
     }
@@ -257,7 +100,44 @@ void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidat
                           .best = best.ranked_cost().value_or(0),
                           .is_at_full_size = other.is_refuted()};
   }
-  std::ranges::stable_sort(candidates, {}, merit);
+  std::ranges::stable_sort(candidates, {}, &RankedCandidate::rank);
+}
+
+// Invariant 6.
+void sum_up(RankedCandidate& whole) {
+  const auto mean = [&whole](auto cost_of) -> std::optional<std::int64_t> {
+    reports::MetricValues costs;
+    for (const RankedCandidate& each : whole.incidents) costs.push_back(cost_of(each));
+    return reports::mean_of(costs);
+  };
+  whole.cost = mean([](const RankedCandidate& each) { return each.cost; });
+  whole.full_size_cost = mean([](const RankedCandidate& each) { return each.full_size_cost; });
+  whole.interval.reset();
+  whole.is_near_limit = true;
+  for (const RankedCandidate& each : whole.incidents) {
+    whole.seeds = std::min(whole.seeds, each.seeds);
+    whole.common_seeds = std::min(whole.common_seeds, each.common_seeds);
+    whole.is_near_limit &= !each.defeat || each.is_near_limit;
+    if (whole.doubt.empty()) whole.doubt = each.doubt;
+    if (whole.defeat || !each.defeat) continue;
+    std::tie(whole.rank, whole.defeat, whole.cell) = std::tie(each.rank, each.defeat, each.cell);
+  }
+  whole.is_near_limit &= whole.defeat.has_value();
+}
+
+// Joins the conditions that differ only in the value at `place`, which is their incident.
+std::vector<Recommendation> across_incidents(std::vector<Recommendation> all,
+                                             std::ptrdiff_t place) {
+  std::vector<Recommendation> out;
+  for (Recommendation& each : all) {
+    each.values.erase(each.values.begin() + place);
+    auto whole = std::ranges::find(out, each.values, &Recommendation::values);
+    if (whole == out.end()) whole = out.insert(whole, each);
+    for (std::size_t i = 0; i < each.candidates.size(); ++i)
+      whole->candidates[i].incidents.push_back(each.candidates[i]);
+  }
+  for (Recommendation& whole : out) std::ranges::for_each(whole.candidates, sum_up);
+  return out;
 }
 
 // The candidates of each condition, not yet assessed.
@@ -287,6 +167,10 @@ std::vector<Recommendation> conditions_of(const ComparisonRecord& record) {
 }  // namespace
 }  // namespace ranking
 
+bool are_close(std::optional<std::int64_t> cost, std::optional<std::int64_t> other) {
+  return cost && other && (cost == other || std::abs(*cost - *other) < std::abs(*other) / 100);
+}
+
 std::optional<std::int64_t> oriented(const Goal& goal, std::optional<std::int64_t> cost) {
   return cost && goal.maximizes ? -*cost : cost;
 }
@@ -294,8 +178,13 @@ std::optional<std::int64_t> oriented(const Goal& goal, std::optional<std::int64_
 std::vector<std::optional<std::int64_t>> oriented_costs(const ComparisonRecord& record,
                                                         const RankedCandidate& candidate) {
   reports::MetricValues out;
-  for (const ComparedRun& run : reports::runs_of(record, candidate.strategy, candidate.cell))
-    out.push_back(oriented(record.goal, ranking::ranked_value(run, record.goal.minimize)));
+  for (std::uint64_t seed = 0; seed < record.seeds; ++seed) {
+    reports::MetricValues costs;
+    for (const RankedCandidate& part : candidate.parts())
+      costs.push_back(
+          reports::ranked_value(record.run(part.strategy, part.cell, seed), record.goal.minimize));
+    out.push_back(oriented(record.goal, reports::mean_of(costs)));
+  }
   return out;
 }
 
@@ -306,25 +195,23 @@ Recommendations recommend(const ComparisonRecord& record) {
   const bool has_choice =
       !reports::compares_systems(record) && conditions.front().candidates.size() > 1;
   if (!record.goal.is_asked && !has_choice) return {};
-  for (Recommendation& condition : conditions) {
-    for (RankedCandidate& each : condition.candidates) ranking::assess(record, each);
-    const std::uint64_t fewest =
-        std::ranges::min(condition.candidates, {}, &RankedCandidate::seeds).seeds;
-    for (RankedCandidate& each : condition.candidates)
-      each.common_seeds = static_cast<std::size_t>(fewest);
-    if (record.goal.needs_same_service) ranking::require_same_service(record, condition.candidates);
-    ranking::rank(record, condition.candidates);
-  }
+  for (Recommendation& condition : conditions) qualify(record, condition.candidates);
   Recommendations out;
   out.scale = record.scale;
   std::map<std::string, double> sizes;  // of the values that are quantities
   for (const VariedPath& varied : record.vary) {
     if (ranking::is_parameter(varied)) continue;
+    if (same_name(varied.path, kIncidentPath)) {
+      out.incidents = varied.values;
+      conditions = ranking::across_incidents(std::move(conditions), std::ssize(out.paths));
+      continue;
+    }
     out.paths.push_back(varied.path);
     for (std::size_t i = 0; i < varied.sizes.size(); ++i) {
       if (const std::optional<double>& size = varied.sizes[i]) sizes[varied.values[i]] = *size;
     }
   }
+  for (Recommendation& condition : conditions) ranking::rank(record, condition.candidates);
   out.is_ordered = out.paths.size() == 1 && sizes.size() == conditions.size();
   if (out.is_ordered) {
     std::ranges::stable_sort(conditions, {},

@@ -11,6 +11,8 @@ namespace rejoin::sim {
 
 [[nodiscard]] Recommendations recommend(const ComparisonRecord& record);
 
+// Whether they differ by less than 1%, which no decision should rest on.
+[[nodiscard]] bool are_close(std::optional<std::int64_t> cost, std::optional<std::int64_t> other);
 // Negated if the goal maximizes, so that less is always better.
 [[nodiscard]] std::optional<std::int64_t> oriented(const Goal& goal,
                                                    std::optional<std::int64_t> cost);

@@ -74,6 +74,7 @@ std::uint32_t best_scale(const Schedules& schedules, const MemoryLimit& limit, b
 // One run of each schedule.
 struct Round {
   Duration time{};
+  Duration shortest = Duration::max();
   Duration longest{};
   std::uint64_t bytes = 1;  // of the largest run
   std::uint32_t jobs = 1;
@@ -84,6 +85,7 @@ Round round_at(const Schedules& schedules, std::uint32_t scale, const Resources&
   for (const Schedule& each : schedules) {
     const RunEstimate run = estimate_run(at_scale(each, scale));
     out.time += run.time;
+    out.shortest = std::min(out.shortest, run.time);
     out.longest = std::max(out.longest, run.time);
     out.bytes = std::max(out.bytes, run.bytes());
   }
@@ -94,22 +96,24 @@ Round round_at(const Schedules& schedules, std::uint32_t scale, const Resources&
 
 void forecast(const Schedules& schedules, const ComparisonRecord& record,
               const Resources& resources, ComparisonSize& size) {
-  constexpr std::int64_t kRacedSeeds = 3;  // Most losers run one or three, and winners six.
+  // Most losers run one seed or three, and winners six. Steady estimates need only one or two.
+  const std::int64_t raced_percent = size.scale > 1 ? 170 : 400;
   const Round round = round_at(schedules, size.scale, resources);
   size.jobs = round.jobs;
   size.longest_run = round.longest;
-  size.processor_time =
-      round.time * (record.is_raced ? kRacedSeeds : static_cast<std::int64_t>(record.seeds_asked));
+  size.processor_time = record.is_raced
+                            ? round.time / 100 * raced_percent
+                            : round.time * static_cast<std::int64_t>(record.seeds_asked);
   size.elapsed_time = size.processor_time / round.jobs;
   size.run_bytes = round.bytes;
   size.total_bytes = round.bytes * round.jobs;
   if (!size.confirms) return;
   const Round full = round_at(schedules, 1, resources);
-  const Duration winners = full.time / std::ssize(record.strategies);
+  const Duration winners = 2 * full.shortest;  // with one that is tied, or a longer condition
   size.full_size_jobs = full.jobs;
   size.longest_run = full.longest;
   size.processor_time += winners;
-  size.elapsed_time += std::max(full.longest, winners / full.jobs);
+  size.elapsed_time += std::max(full.shortest, winners / full.jobs);
   size.run_bytes = full.bytes;
   size.total_bytes = std::max(size.total_bytes, full.bytes * full.jobs);
 }

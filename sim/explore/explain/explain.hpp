@@ -47,6 +47,9 @@ struct NotExplained {
 [[nodiscard]] tl::expected<Explanation, NotExplained> explain_failure(
     const Schedule& schedule, const ExplainOptions& options);
 
+// Whether add_causes replays the run. Otherwise it knows only the timeline.
+[[nodiscard]] bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record);
+
 // Fills in RunRecord::causes and RunRecord::confirmed, with runs in this process. The options are
 // those of the recorded run, and `finish` is what was done to its record afterwards.
 void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& record,

@@ -7,10 +7,23 @@
 
 namespace rejoin::sim {
 
+namespace {
+
+std::uint64_t replay_cost(const Schedule& schedule, const RunRecord& record) {
+  return record.events + 50 * schedule.preload.keys.count;
+}
+
+}  // namespace
+
+bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record) {
+  constexpr std::uint64_t kReplayEvents = 500'000;
+  // The events of an external system say nothing about the cost of its run.
+  return record.system.empty() && replay_cost(schedule, record) <= kReplayEvents;
+}
+
 void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& record,
                 const explaining::Finisher& finish) {
   using namespace explaining;
-  constexpr std::uint64_t kReplayEvents = 500'000;
   constexpr std::uint64_t kRerunEvents = 4'000'000;  // for all failures together
   // The stale read of a step has its own `why`, which the report shows instead.
   const bool has_why =
@@ -20,10 +33,13 @@ void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& re
     return;
   const RunOptions options{.expectations = given.expectations,
                            .dispatch = given.dispatch,
-                           .measurements = given.measurements};
-  const std::uint64_t cost = record.events + 50 * schedule.preload.keys.count;
-  // The events of an external system say nothing about the cost of its run.
-  const bool is_cheap = record.system.empty() && cost <= kReplayEvents;
+                           .measurements = given.measurements,
+                           .costs = given.costs,
+                           .repair_deadline = given.repair_deadline,
+                           .extra_settle = given.extra_settle,
+                           .pass_deadline = given.pass_deadline};
+  const std::uint64_t cost = replay_cost(schedule, record);
+  const bool is_cheap = is_cheap_to_replay(schedule, record);
   const Summary original = summary_of(record);
   const Recording replay = is_cheap
                                ? record_run(schedule, options, kForever,

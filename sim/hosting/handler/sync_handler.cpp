@@ -49,12 +49,14 @@ struct HandlerMessage {
 // Traces show the name that the handler gave. Only a source's refusal has none.
 template <class Message>
 bool register_as(std::string_view name) {
-  return register_message(
-      {Message::kind, name, Purpose::repair, &describe_body<Message>, [](ByteView body) {
-         const auto message = decode<Message>(body);
-         return message && !message->content.name.empty() ? message->content.name
-                                                          : std::string("HandlerReply");
-       }});
+  return register_message({Message::kind, name, Purpose::repair, &describe_body<Message>,
+                           [](ByteView body) {
+                             const auto message = decode<Message>(body);
+                             return message && !message->content.name.empty()
+                                        ? message->content.name
+                                        : std::string("HandlerReply");
+                           },
+                           &visit_records_in<Message>});
 }
 
 std::string record_json(const Record& record) {

@@ -86,6 +86,17 @@ struct Inquest {
           !then.causes.empty() && then.causes.front().at == each.when.at)
         return then;
     }
+    if (!out.summary.empty() || failure.name != "acknowledged-writes-survive") return out;
+    // Without a failover, the loss is last visible when the key is written again.
+    for (const Operation* later : named) {
+      if (!changes_key(later->kind) || !write.returned || later->invoked < *write.returned)
+        continue;
+      seen.at = later->invoked;
+      for (const Noted& each : run.log->facts()) {
+        if (each.at <= seen.at) seen.event = each.event;
+      }
+      return why_nodes_lack(*run.log, write, seen);
+    }
     return out;
   }
 

@@ -234,7 +234,7 @@ class Replica {
                            " replaced it with " + preferred(written->origin)}};
     }
     Text how = (is_any<fact::ProcessHalted>(end.fact) ? " and halted" : " and crashed") + when +
-               ", before it was durable";
+               ", before it was durable" + of_late_sync(log_, end, write_.id);
     // Unsynced data may survive a crash, but not a new disk at the restart.
     const CausalLog::Node& node = log_.node(node_);
     const auto down = span(node.down, end.at, end.at);
@@ -402,7 +402,7 @@ class Replica {
       if (!source.has()) continue;
       if (source.has_record() &&
           std::ranges::count(std::get<fact::RepairCompleted>(end->fact).pulled_from, id) == 0) {
-        reason = ": " + to_name(id) + " had it, but the repair did not copy from there";
+        reason = ": " + to_name(id) + " had it, but " + why_not_fetched(log_, *start, write_.key);
         continue;
       }
       if (source.has_record()) {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "protocols/sync/promises.hpp"
+
 namespace rejoin::sim::why {
 
 std::string fate_of_hint(const CausalLog& log, const Noted& last, Instant now) {
@@ -23,6 +25,21 @@ std::string fate_of_hint(const CausalLog& log, const Noted& last, Instant now) {
                                     ", and has not delivered that");
   }
   return out + ", and has not finished delivering that";
+}
+
+std::string of_late_sync(const CausalLog& log, const Noted& crash, RequestId write) {
+  const NodeOptions& options = log.options();
+  const auto* const crashed = std::get_if<fact::ProcessCrashed>(&crash.fact);
+  const auto is_hint = [](const Noted& each) {
+    return is_any<fact::HintStored, fact::HintEnded>(each.fact);
+  };
+  if (crashed == nullptr || !crashed->lost_power || options.store.fsync == Duration::zero() ||
+      !has_mechanism(options.sync, &MechanismSpec::keeps_hints) ||
+      std::ranges::any_of(log.write(write).facts, is_hint))
+    return {};
+  return " (the crash is a power loss, store.fsync is " +
+         rejoin::to_text(ParamValue(options.store.fsync)) +
+         ", and no hint covers a write that has arrived)";
 }
 
 // A hint ends as delivered only after it has arrived. If the owner has received no further copy of

@@ -28,6 +28,8 @@ inline constexpr const char* kWhichKept = ", which kept ";
 // No message ever carried a preloaded write, so there is no chain of events to follow.
 [[nodiscard]] std::string of_preloaded(const CausalLog& log, const Operation& write, NodeId node,
                                        Instant now);
+// Why the repair that began with `start` did not fetch the key from a source that had it.
+[[nodiscard]] std::string why_not_fetched(const CausalLog& log, const Noted& start, const Key& key);
 
 // The text as a further sentence, after a full stop.
 [[nodiscard]] std::string sentence(std::string text);
@@ -38,6 +40,10 @@ void add_sentence(std::string& summary, const std::string& text);
 
 // `last` is the latest HintStored or HintEnded. The text continues a sentence about the owner.
 [[nodiscard]] std::string fate_of_hint(const CausalLog& log, const Noted& last, Instant now);
+
+// Why a node that syncs periodically had confirmed a write that it lost in `crash`, in parentheses.
+// Empty unless the cluster keeps hints, and none was stored for that write.
+[[nodiscard]] std::string of_late_sync(const CausalLog& log, const Noted& crash, RequestId write);
 
 // Names what brought `write` to `owner` at that time: `a repair`, or `a hint from node-1`.
 [[nodiscard]] std::string repair_or_hint(const CausalLog& log, RequestId write, NodeId owner,

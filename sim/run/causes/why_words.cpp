@@ -17,6 +17,26 @@ std::string opening(const Operation& write) {
                          : " at " + to_seconds_text(write.invoked) + " and got no acknowledgement");
 }
 
+std::string why_not_fetched(const CausalLog& log, const Noted& start, const Key& key) {
+  bool had_key = false;
+  for (const auto& [holder, copies] : log.copies(key)) {
+    for (const CausalLog::Copy& copy : copies) {
+      if (holder == start.node && copy.cause.event <= start.event)
+        had_key = !copy.writes.empty() && !copy.erased;
+    }
+  }
+  const auto& all = log.options().sync.mechanisms;
+  const auto own = std::ranges::find(all, std::get<fact::RepairStarted>(start.fact).mechanism,
+                                     &SyncOptions::Mechanism::name);
+  const KeyHistory* const history = log.world().history_of(key);
+  const bool was_preloaded = history != nullptr && history->writes.front().id.client.is_none() &&
+                             log.node(start.node).wipes.empty();
+  if (!had_key && !was_preloaded && own != all.end() && own->params.has("direction") &&
+      own->params.get<std::string>("direction") == "local-keys")
+    return "the repair compares only the keys that " + start.who + " already has";
+  return "the repair did not copy from there";
+}
+
 std::string was_down(NodeId node, const Span& down) {
   if (down.from == MonotonicTime{})
     return to_name(node) + " was not running" +

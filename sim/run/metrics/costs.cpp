@@ -57,7 +57,10 @@ void Costs::end_steady_state() {
   day_.on_first_fault(run_.kernel, *system_.storage_use());
   const Duration steady = run_.kernel.now().time_since_epoch();
   upkeep_.sample(steady, repair_bytes_of(run_.kernel));
-  daily_polls_ = prorated(system_.storage_use()->poll_bytes, steady, 24h);
+  steady_ = ledger_.sums();
+  const Duration idle = upkeep_.idle_time();
+  daily_polls_ = prorated(system_.storage_use()->poll_bytes - (idle == 0ns ? 0 : idle_polls_),
+                          steady - idle, 24h);
 }
 
 // A repair that is under way goes on, unless the fault that has ended may have blocked it.
@@ -69,8 +72,10 @@ void Costs::begin_repair(MonotonicTime at, bool ends_fault) {
 }
 
 void Costs::on_workload(const Step& step, int change) {
-  if (std::holds_alternative<action::Workload>(step.action))
-    day_.on_workloads(change, run_.kernel, *system_.storage_use());
+  if (!std::holds_alternative<action::Workload>(step.action)) return;
+  day_.on_workloads(change, run_.kernel, *system_.storage_use());
+  if (is_steady_ && upkeep_.begin_load(run_.kernel.now().time_since_epoch()))
+    idle_polls_ = system_.storage_use()->poll_bytes;
 }
 
 void Costs::on_operation(MonotonicTime at, const Operation& operation, bool has_failed) {
@@ -84,15 +89,21 @@ void Costs::on_operation(MonotonicTime at, const Operation& operation, bool has_
 bool Costs::absorb_repair(NodeId node, const Fact& fact) {
   if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
     if (started->claims) catching_up_.emplace(node, started->partition);
+    if (!started->claims) passes_.emplace(started->partition, node);
   } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
     catching_up_.erase({node, completed->partition});
+    passes_.erase({completed->partition, node});
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     catching_up_.erase({node, failed->partition});
+    passes_.erase({failed->partition, node});
   } else if (const auto* snapshot = std::get_if<fact::SnapshotInstalled>(&fact)) {
     snapshots_ += snapshot->group == kClusterGroup ? 0U : 1U;
   } else {
-    if (is_any<fact::ProcessStarted>(fact))
+    if (is_any<fact::ProcessStarted>(fact)) {
       std::erase_if(catching_up_, [node](const auto& each) { return each.first == node; });
+      std::erase_if(passes_, [node](const auto& each) { return each.second == node; });
+      ledger_.on_started(node);
+    }
     return is_any<fact::HintEnded>(fact);
   }
   return true;
@@ -136,7 +147,11 @@ void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& f
 
 void Costs::look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add) {
   if (run_.world.copy_of(node, history) == Copy::current) {
-    if (behind_.erase({history.number, node}) != 0) caught_up_ = at;
+    if (behind_.erase({history.number, node}) == 0) return;
+    caught_up_ = at;
+    const auto pass = passes_.lower_bound({history.partition, NodeId{}});
+    is_repaired_by_pass_ = pass != passes_.end() && pass->first == history.partition &&
+                           !catching_up_.contains({node, history.partition});
   } else if (may_add) {
     behind_.emplace(history.number, node);
   }
@@ -166,6 +181,28 @@ bool Costs::is_fully_redundant() const {
     if (world.live_owners(PartitionId(p)).size() < wanted) return false;
   }
   return behind_.empty();
+}
+
+void Costs::count_unrepaired(CostDetails& details) const {
+  const World& world = run_.world;
+  for (const KeyHistory* const history : world.histories()) {
+    const auto is_current = [&](NodeId owner) {
+      return world.copy_of(owner, *history) == Copy::current;
+    };
+    if (std::ranges::all_of(world.map().owners_of(history->partition), is_current)) continue;
+    details.unrepaired_keys += run_.schedule.node.sync.scale;
+    if (history->writes[history->newest.back()].kind == OperationKind::remove)
+      details.undeleted_keys += run_.schedule.node.sync.scale;
+  }
+  details.is_repaired_by_pass = is_repaired_by_pass_;
+}
+
+bool Costs::has_stale_copies() const {
+  // A copy can also fall behind without an outage, as under packet loss.
+  if (!behind_.empty()) return true;
+  CostDetails now;
+  count_unrepaired(now);
+  return now.unrepaired_keys != 0;
 }
 
 void Costs::add_to(RunRecord& record) {
@@ -207,8 +244,17 @@ void Costs::add_to(RunRecord& record) {
   set("outage_bytes", price.outage_bytes);
   set("outage_day_bytes", day + price.outage_bytes);
   set("full_copies", storage.full_copies + snapshots_);
+  const auto upkeep = [this](std::uint64_t bytes) {
+    return steady_.scaled_to(static_cast<std::int64_t>(bytes));
+  };
+  record.cost_details.ledgers = {
+      {"repair_bytes", ledger_.sums()},
+      {"outage_bytes", ledger_.sums() - upkeep(repair_bytes_of(kernel) - price.outage_bytes)},
+      {"steady_day_bytes",
+       upkeep(price.day_bytes) + Ledger{.probes = static_cast<std::int64_t>(daily_polls_)}}};
+  count_unrepaired(record.cost_details);
   stalls_.add_to(record.cost_details);
-  causes_.add_to(record.cost_details, run_.schedule.node.sync);
+  causes_.add_to(record.cost_details, run_.schedule.node);
 
   const Duration longest = std::max(longest_repair_, caught_up_ - outage_ended_);
   record.metrics["redundant_after_ns"] =

@@ -17,6 +17,7 @@
 #include "sim/run/metrics/day_traffic.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/repair_causes.hpp"
+#include "sim/run/metrics/repair_ledger.hpp"
 #include "sim/run/metrics/upkeep.hpp"
 #include "sim/run/observers/observer.hpp"
 #include "sim/run/systems/system.hpp"
@@ -41,11 +42,14 @@ class Costs final : public RunObserver {
   void add_to(RunRecord& record);
   // After the metrics of a scaled run have been scaled up.
   void add_totals(RunRecord& record);
-  // The part of steady_day_bytes that is not repair traffic.
+  [[nodiscard]] RepairLedger& ledger() { return ledger_; }
   // When the repair that is under way began. None if no copy is behind.
   [[nodiscard]] std::optional<MonotonicTime> repairing_since() const {
     return is_repairing() ? std::optional(outage_ended_) : std::nullopt;
   }
+  [[nodiscard]] bool has_stale_copies() const;
+  // The last start or end of an outage.
+  [[nodiscard]] MonotonicTime last_outage() const { return outage_ended_; }
 
  private:
   void in_steady_state(MonotonicTime at, const Fact& fact);
@@ -60,12 +64,18 @@ class Costs final : public RunObserver {
   void look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add);
   void look_at_all(MonotonicTime at);
   [[nodiscard]] bool is_fully_redundant() const;
+  void count_unrepaired(CostDetails& details) const;
 
   const RunView& run_;
   const System& system_;
   Upkeep upkeep_;
   DayTraffic day_;
   RepairCauses causes_;
+  RepairLedger ledger_{run_};
+  Ledger steady_;                                    // until the first fault
+  std::uint64_t idle_polls_ = 0;                     // the bytes before the first workload
+  std::set<std::pair<PartitionId, NodeId>> passes_;  // under way
+  bool is_repaired_by_pass_ = false;
   bool lacks_passes_ = false;
   bool is_replacing_ = false;  // a staged move is under way for a partition with a removed owner
   std::set<std::pair<NodeId, PartitionId>> catching_up_;

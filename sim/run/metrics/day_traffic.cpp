@@ -68,24 +68,45 @@ void DayTraffic::add_to(RunRecord& record, const Kernel& kernel, const StorageUs
   metrics["replication_day_bytes"] = of_a_day(replication);
   metrics["upkeep_day_bytes"] = steady + of_a_day(background);
   metrics["total_day_bytes"] = requests + steady + of_a_day(background) + repair;
+
+  auto& ledgers = record.cost_details.ledgers;
+  const Ledger routine = ledgers["steady_day_bytes"].scaled_to(steady);
+  const Ledger faults = ledgers["outage_bytes"].scaled_to(repair);
+  const Ledger control{.overhead = of_a_day(background)};
+  ledgers["outage_day_bytes"] = routine + faults;
+  ledgers["upkeep_day_bytes"] = routine + control;
+  ledgers["total_day_bytes"] = routine + faults + control + Ledger{.service = requests};
+  const auto of_run = [&ledgers](const ByPurpose& bytes) {
+    const auto sum = [&bytes](std::initializer_list<Purpose> purposes) {
+      return static_cast<std::int64_t>(bytes_for(bytes, purposes));
+    };
+    return ledgers.at("repair_bytes").scaled_to(sum({Purpose::repair})) +
+           Ledger{.overhead = sum({Purpose::membership, Purpose::consensus}),
+                  .service = sum({Purpose::foreground})};
+  };
+  const Traffic& traffic = kernel.traffic();
+  ledgers["bytes"] = of_run(traffic.bytes_by_purpose);
   if (!metrics.contains("cross_zone_bytes")) return;
+  ledgers["same_zone_bytes"] = of_run(traffic.same_zone_bytes);
+  ledgers["cross_zone_bytes"] = of_run(traffic.cross_zone_bytes);
+  ledgers["repair_cross_zone_bytes"] = ledgers["repair_bytes"];
 
   // Each kind of traffic crosses zones as often as it did in the run.
-  const Traffic& traffic = kernel.traffic();
-  const std::int64_t polls = use.poll_bytes != 0 ? steady : 0;
-  const auto in = [&](const ByPurpose& zone) {
-    const auto share = [&](std::int64_t bytes, std::initializer_list<Purpose> purposes) {
+  const Ledger polls = use.poll_bytes != 0 ? routine : Ledger{};
+  const auto add = [&](const char* name, const ByPurpose& zone) {
+    const auto share = [&](const Ledger& bytes, std::initializer_list<Purpose> purposes) {
       const std::uint64_t all =
           std::max<std::uint64_t>(bytes_for(traffic.bytes_by_purpose, purposes), 1);
-      return static_cast<std::int64_t>(static_cast<__int128>(bytes) * bytes_for(zone, purposes) /
-                                       all);
+      return bytes.scaled_to(static_cast<std::int64_t>(static_cast<__int128>(bytes.total()) *
+                                                       bytes_for(zone, purposes) / all));
     };
-    return share(requests, {Purpose::foreground}) +
-           share(steady - polls + repair, {Purpose::repair}) +
-           share(of_a_day(background) + polls, {Purpose::membership, Purpose::consensus});
+    ledgers[name] = share({.service = requests}, {Purpose::foreground}) +
+                    share(routine - polls + faults, {Purpose::repair}) +
+                    share(control + polls, {Purpose::membership, Purpose::consensus});
+    metrics[name] = ledgers[name].total();
   };
-  metrics["same_zone_day_bytes"] = in(traffic.same_zone_bytes);
-  metrics["cross_zone_day_bytes"] = in(traffic.cross_zone_bytes);
+  add("same_zone_day_bytes", traffic.same_zone_bytes);
+  add("cross_zone_day_bytes", traffic.cross_zone_bytes);
 }
 
 }  // namespace rejoin::sim

@@ -14,10 +14,7 @@ void RepairCauses::end_outage(MonotonicTime at, const std::string& name) {
 }
 
 void RepairCauses::absorb(MonotonicTime at, const FactSource& source, const Fact& fact) {
-  if (const auto* const repair = std::get_if<fact::RepairCompleted>(&fact)) {
-    fetched_ += repair->records;
-    needed_ += repair->changed;
-  } else if (const auto* const hint = std::get_if<fact::HintEnded>(&fact)) {
+  if (const auto* const hint = std::get_if<fact::HintEnded>(&fact)) {
     if (!hint->how.starts_with("delivered")) ++dropped_hints_[hint->how];
   } else if (const auto* const ended = std::get_if<fact::FaultEnded>(&fact)) {
     end_outage(at, ended->label);
@@ -28,24 +25,23 @@ void RepairCauses::absorb(MonotonicTime at, const FactSource& source, const Fact
   }
 }
 
-void RepairCauses::add_to(CostDetails& details, const SyncOptions& sync) const {
-  if (2 * needed_ < fetched_) {
-    const std::uint64_t percent = 100 * needed_ / fetched_;
-    details.needless_repair = (percent == 0 ? "under 1" : "only " + std::to_string(percent)) +
-                              "% of the records that it fetched were needed";
-  }
+void RepairCauses::add_to(CostDetails& details, const NodeOptions& node) const {
+  const Duration unit = longest_outage_ >= 1h ? 1min : 1s;
+  const Duration outage = (longest_outage_ + unit / 2) / unit * unit;
+  const auto too_short = [outage](const std::string& what, Duration kept) {
+    return what + " are kept for " + rejoin::to_text(ParamValue(kept)) + "; the outage is " +
+           rejoin::to_text(ParamValue(outage));
+  };
+  if (node.store.tombstones == TombstoneRule::grace && outage > node.store.tombstone_grace)
+    details.dropped_tombstones = too_short("tombstones", node.store.tombstone_grace);
   if (dropped_hints_.empty()) return;
   const auto most =
       std::ranges::max_element(dropped_hints_, {}, [](const auto& each) { return each.second; });
   details.dropped_hints = "it dropped hints: " + most->first;
-  for (const SyncOptions::Mechanism& each : sync.mechanisms) {
+  for (const SyncOptions::Mechanism& each : node.sync.mechanisms) {
     if (!Mechanisms::find(each.name)->keeps_hints || !each.params.has("window")) continue;
     const Duration window = each.params.get<Duration>("window");
-    const Duration unit = longest_outage_ >= 1h ? 1min : 1s;
-    const Duration outage = (longest_outage_ + unit / 2) / unit * unit;
-    if (outage <= window) continue;
-    details.dropped_hints = "hints are kept for " + rejoin::to_text(ParamValue(window)) +
-                            "; the outage is " + rejoin::to_text(ParamValue(outage));
+    if (outage > window) details.dropped_hints = too_short("hints", window);
   }
 }
 

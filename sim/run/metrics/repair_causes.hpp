@@ -1,4 +1,4 @@
-// Collects the facts that explain why the repairs of a run were costly, or left copies behind.
+// Collects the facts that explain why the repairs of a run left copies behind.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ class RepairCauses {
  public:
   void absorb(MonotonicTime at, const FactSource& source, const Fact& fact);
   void on_outage(MonotonicTime at, const std::string& label) { outages_.try_emplace(label, at); }
-  void add_to(CostDetails& details, const SyncOptions& sync) const;
+  void add_to(CostDetails& details, const NodeOptions& node) const;
 
  private:
   void end_outage(MonotonicTime at, const std::string& name);
@@ -23,8 +23,6 @@ class RepairCauses {
   std::map<std::string, MonotonicTime> outages_;  // under way, by node or by the label of a step
   Duration longest_outage_{};
   std::map<std::string, std::uint64_t> dropped_hints_;  // by reason
-  std::uint64_t fetched_ = 0;                           // records
-  std::uint64_t needed_ = 0;
 };
 
 }  // namespace rejoin::sim

@@ -99,11 +99,13 @@ void add_effects_of_rate(const Schedule& full, const RunOptions& options, RunRec
   FullRate rate;
   std::uint64_t run_bytes = 0;
   std::uint64_t steady_bytes = 0;
+  MonotonicTime first_load = first_fault;
   for (const Transition& ran : record.transitions) {
     const auto* const workload = std::get_if<action::Workload>(step_of(ran));
     if (workload == nullptr) continue;
     if (rate.of == nullptr || !is_same_load(*rate.of, *workload))
       rate = measure_full_rate(full, *workload, options);
+    first_load = std::min(first_load, ran.at);
     const Duration length = planned_length(*workload);
     run_bytes += prorated(rate.extra_poll_bytes_per_hour, 1h, length);
     steady_bytes += prorated(rate.extra_poll_bytes_per_hour, 1h,
@@ -111,7 +113,7 @@ void add_effects_of_rate(const Schedule& full, const RunOptions& options, RunRec
     if (rate.reached_percent < 90)
       warn_of_missed_rate(ran.label, static_cast<std::uint64_t>(rate.reached_percent), record);
   }
-  add_polls(run_bytes, prorated(steady_bytes, first_fault.time_since_epoch(), 24h), record);
+  add_polls(run_bytes, prorated(steady_bytes, first_fault - first_load, 24h), record);
 }
 
 // A holder of hints learns that their owner is back from its next message or, at the latest, from a

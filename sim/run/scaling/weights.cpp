@@ -121,7 +121,7 @@ class Weigher {
         tag.kind == HintDelivered::kind)
       return {size * scale_};
     if (tag.kind == HintDelivery::kind) {
-      // A hint that is sent again is a probe, and one probe serves for all hints.
+      // After a timeout, one hint at a time is sent again, however many there are.
       if (tag.attempt != 0) return {size};
       return {size * scale_, beyond_one(scale_, hint_window_)};
     }

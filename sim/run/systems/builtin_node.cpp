@@ -291,8 +291,7 @@ class BuiltinNode final : public System {
       if (merges)
         complain("`preload` has plain values, which " + options_.store.conflict + " cannot merge");
       if (!partitioning.founded_with_map) {
-        complain("`preload` needs the first map to know the owners",
-                 "cluster.founded-with-map: true");
+        complain("`preload` needs the first map to know the owners", "cluster.initial-map: true");
       }
       if (schedule_.disk.capacity_bytes != 0 || any_fault(schedule_, &FaultTraits::fills_disk)) {
         complain("with `preload`, a disk cannot be full: its capacity does not count sized values",

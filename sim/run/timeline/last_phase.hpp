@@ -53,6 +53,7 @@ class LastPhase final : public RunObserver {
   // Call it when no event is left before that time. `awaited` is the end of a time bound that the
   // run has to wait for. It may start nodes of the core. None: the phase goes on.
   [[nodiscard]] std::optional<End> look(MonotonicTime awaited);
+  [[nodiscard]] std::optional<MonotonicTime> next_pass() const { return work_.next_pass(); }
   // Whether all faults are over and these two, which are up, can talk to each other, both ways.
   [[nodiscard]] bool can_talk(NodeId a, NodeId b) const;
   // What the core lacks, in sentences (unless no promises are asked for), and the row of the table.

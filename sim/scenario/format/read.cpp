@@ -139,6 +139,15 @@ const Form<Schedule> ScheduleReader::kFile = {
     with_example({"conditions", "conditions",
                   "Paths and the values that `rejoin compare` tries, as with --vary"},
                  "conditions: { network.loss: [0%, 5%] }"),
+    with_example({"incidents", "incidents",
+                  "Named variants, each written like a file that extends this one; `rejoin "
+                  "compare` recommends a candidate that qualifies in all"},
+                 "incidents:\n"
+                 "  outage: { timeline: [{ label: fault, crash: node-3, for: 1m }] }\n"
+                 "  cut: { timeline: [{ label: fault, isolate: node-3, for: 5s }] }"),
+    with_example({"incident", "string", "The one of `incidents` to run, usually given with --set"},
+                 "incidents: { lossy: { network: { loss: 5% } } }\n"
+                 "incident: lossy"),
     with_example(
         {"measure", "measure", "Named quantities that `rejoin run` measures over the trials"},
         "measure:\n"
@@ -183,6 +192,7 @@ Schedule ScheduleReader::read(const Tree& file) {
     read_field(*profile, *find_field("", "profile"));
   }
   schedule_ = profile_defaults(schedule_.profile);
+  if (file.find("preload") != nullptr) schedule_.node.partitioning.founded_with_map = true;
   if (const Tree* const cluster = file.find("cluster")) read_section(*cluster, "cluster", kCluster);
   if (const Tree* const cluster = file.find("cluster");
       cluster != nullptr && cluster->find("capacity") != nullptr) {

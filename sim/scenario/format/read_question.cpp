@@ -22,9 +22,9 @@ std::string override_text(const Tree& value) {
 
 bool is_question_key(std::string_view path) {
   const std::string_view first = path.substr(0, path.find('.'));
-  return std::ranges::any_of(
-      std::array{"goal", "candidates", "conditions", "thresholds", "seed", "trials"},
-      [first](const char* key) { return same_name(first, key); });
+  return std::ranges::any_of(std::array{"goal", "candidates", "conditions", "incidents", "incident",
+                                        "thresholds", "seed", "trials"},
+                             [first](const char* key) { return same_name(first, key); });
 }
 
 // The override that makes a plugin's folder relative to the file. Otherwise it would be relative to
@@ -196,7 +196,8 @@ void ScheduleReader::read_conditions(const Tree& map, ComparisonQuestion& out) {
   if (!want_map(map, "conditions")) return;
   for (const Entry& entry : map.entries) {
     if (is_ignored(entry.key)) continue;
-    if (is_question_key(entry.key) || same_name(entry.key, "sync")) {
+    const bool is_of_incident = normal_name(entry.key).starts_with("incidents.");
+    if ((is_question_key(entry.key) && !is_of_incident) || same_name(entry.key, "sync")) {
       problems_.add(entry.mark, "`" + entry.key + "` cannot be a condition",
                     "list strategies under `candidates`, and give seeds with --seeds");
     } else if (!entry.value.is_list() || entry.value.items.empty()) {
@@ -226,7 +227,13 @@ ComparisonQuestion ScheduleReader::read_question(const Tree& file) {
   }
   if (const Tree* const map = file.find("candidates")) read_candidates(*map, out);
   if (const Tree* const map = file.find("conditions")) read_conditions(*map, out);
-  out.goal.is_asked = file.find("goal") != nullptr || !out.candidates.empty();
+  if (const Tree* const map = file.find("incidents")) {
+    for (const Entry& each : map->entries) {
+      if (!is_ignored(each.key)) out.incidents.push_back(each.key);
+    }
+  }
+  out.goal.is_asked =
+      file.find("goal") != nullptr || !out.candidates.empty() || !out.incidents.empty();
   return out;
 }
 

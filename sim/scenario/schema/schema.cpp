@@ -301,6 +301,7 @@ void add_question_types(const Vocabulary& vocabulary, Types& types) {
   types["requirements"]["propertyNames"] = any_of({types.at("goal-metric"), {{"pattern", "^x-"}}});
   types["goal"] = of_form(ScheduleReader::kGoal, types);
   types["candidates"] = named(any_of({types.at("string"), types.at("settings")}));
+  types["incidents"] = named(any_of({{{"type", "object"}}, {{"const", false}}}));
   types["conditions"] = named({{"type", "array"}, {"minItems", 1}});
 }
 

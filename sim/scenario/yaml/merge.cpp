@@ -178,6 +178,23 @@ Tree merge_nemeses(const Tree& base, const Tree& over, const Vocabulary& vocabul
   return out;
 }
 
+// Each merges like a file. `NAME: false` removes an inherited one.
+Tree merge_incidents(Tree base, const Tree& over, const Vocabulary& vocabulary,
+                     Problems& problems) {
+  if (!base.is_map() || !over.is_map()) return over;
+  for (const Entry& each : over.entries) {
+    Tree* const old = base.find(each.key);
+    if (old == nullptr) {
+      base.entries.push_back(each);
+    } else if (is_one_of(each.value.text, {"false"})) {
+      base.erase(each.key);
+    } else {
+      *old = merge(std::move(*old), each.value, vocabulary, problems);
+    }
+  }
+  return base;
+}
+
 // { a: { b: value } } from a.b and a value.
 Tree nested(const std::vector<std::string>& path, std::size_t from, Tree value) {
   for (std::size_t i = path.size(); i > from; --i) {
@@ -215,6 +232,26 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
   value.set("label", make_scalar(path[1], mark));
   file = merge(std::move(file), make_map("timeline", mark, make_list({std::move(value)}, mark)),
                vocabulary, problems);
+}
+
+// incidents.NAME.rest
+void override_incident(Tree& file, const std::vector<std::string>& path, Tree value,
+                       const Vocabulary& vocabulary, Problems& problems) {
+  Tree* const all = file.find("incidents");
+  Tree* const incident = all == nullptr ? nullptr : all->find(path[1]);
+  if (incident == nullptr) {
+    std::vector<std::string> known;
+    for (std::size_t i = 0; all != nullptr && i < all->entries.size(); ++i)
+      known.push_back(all->entries[i].key);
+    problems.add(value.mark, "there is no incident `" + path[1] + "`",
+                 known.empty() ? "the scenario has no `incidents`" : known_hint(path[1], known));
+  } else if (path.size() > 3 && is_one_of(path[2], {"timeline"})) {
+    override_step(*incident, {path.begin() + 2, path.end()}, std::move(value), vocabulary,
+                  problems);
+  } else {
+    *incident =
+        merge(std::move(*incident), nested(path, 2, std::move(value)), vocabulary, problems);
+  }
 }
 
 // Names and maps of one name each, as maps of one name each.
@@ -308,6 +345,8 @@ Tree merge(Tree base, const Tree& over, const Vocabulary& vocabulary, Problems& 
       *old = entry.value;
     } else if (is_one_of(entry.key, {"cluster"})) {
       *old = merge_clusters(*old, entry.value, vocabulary);
+    } else if (is_one_of(entry.key, {"incidents"})) {
+      *old = merge_incidents(std::move(*old), entry.value, vocabulary, problems);
     } else if (is_one_of(entry.key, {"nemesis"})) {
       *old = merge_nemeses(*old, entry.value, vocabulary);
     } else if (is_one_of(entry.key, {"replicate"})) {
@@ -409,6 +448,8 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
     unset(file, path, value->mark, problems);
   } else if (path.size() >= 2 && is_one_of(path[0], {"timeline"})) {
     override_step(file, path, *std::move(value), vocabulary, problems);
+  } else if (path.size() >= 3 && is_one_of(path[0], {"incidents"})) {
+    override_incident(file, path, *std::move(value), vocabulary, problems);
   } else if (path.size() >= 3 && is_one_of(path[0], {"sync", "check"})) {
     override_plugin(file, path, *std::move(value), vocabulary, problems);
   } else if (is_one_of(path[0], {"extends", "format"})) {

@@ -179,29 +179,36 @@ TEST_CASE("a mechanism that is not known stops everything before the first run")
   const test::Finished by_flag = test::rejoin({"run", kSeed, "--sync", "rejoin-snc"});
   CHECK(by_flag.err ==
         "error: --sync: there is no mechanism `rejoin-snc`\n"
-        "  hint: did you mean `rejoin-sync`? mechanisms and presets: cassandra, cockroach, "
-        "delta-log, digest-list, garage, handler, hinted-handoff, hook-copy, kafka, merkle, "
+        "  hint: did you mean `rejoin-sync`? mechanisms and presets: anti-entropy, cassandra, "
+        "cockroach, "
+        "delta-log, digest-list, full-sync, garage, handler, hinted-handoff, hook-copy, kafka, "
+        "merkle, "
         "mongodb, none, "
-        "postgres, range, rateless-iblt, read-repair, redis, rejoin-sync, riak, versioned-merge\n");
+        "postgres, range, rateless-iblt, read-repair, redis, rejoin-sync, riak, sync-manager, "
+        "version-vectors, versioned-merge\n");
   CHECK(by_flag.status == 2);
   CHECK(by_flag.out.empty());
 
   const test::Finished in_a_sum = test::rejoin({"run", kSeed, "--sync", "hook-copy+gossip"});
   CHECK(in_a_sum.err ==
         "error: --sync: there is no mechanism `gossip`\n"
-        "  hint: mechanisms and presets: cassandra, cockroach, delta-log, digest-list, garage, "
+        "  hint: mechanisms and presets: anti-entropy, cassandra, cockroach, delta-log, "
+        "digest-list, full-sync, garage, "
         "handler, "
         "hinted-handoff, hook-copy, kafka, merkle, mongodb, none, postgres, range, rateless-iblt, "
-        "read-repair, redis, rejoin-sync, riak, versioned-merge\n");
+        "read-repair, redis, rejoin-sync, riak, sync-manager, version-vectors, versioned-merge\n");
   CHECK(in_a_sum.status == 2);
 
   const test::Finished by_set = test::rejoin({"run", kSeed, "--set", "sync=rejoin-snc"});
   CHECK(by_set.err ==
         "--set sync=rejoin-snc: error: unknown mechanism `rejoin-snc`\n"
-        "  hint: did you mean `rejoin-sync`? expected one of: cassandra, cockroach, delta-log, "
-        "digest-list, garage, handler, hinted-handoff, hook-copy, kafka, merkle, mongodb, none, "
+        "  hint: did you mean `rejoin-sync`? expected one of: anti-entropy, cassandra, cockroach, "
+        "delta-log, "
+        "digest-list, full-sync, garage, handler, hinted-handoff, hook-copy, kafka, merkle, "
+        "mongodb, none, "
         "postgres, "
-        "range, rateless-iblt, read-repair, redis, rejoin-sync, riak, versioned-merge\n");
+        "range, rateless-iblt, read-repair, redis, rejoin-sync, riak, sync-manager, "
+        "version-vectors, versioned-merge\n");
   CHECK(by_set.status == 2);
   CHECK(by_set.out.empty());
 }

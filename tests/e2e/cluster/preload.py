@@ -67,17 +67,20 @@ class Preload(Case):
         self.assert_within(5, metrics["repair_bytes"], changed * VALUE)
 
     def test_positions_in_a_preloaded_log_outlast_one_restart_of_their_source(self):
-        def full_copies(*faults):
+        def after(*faults):
             steps = "".join(f"  - {{ after: 5s, {fault} }}\n" for fault in faults)
             # No replica has advanced its position before the faults, because the first pass comes later.
             text = f"{CLUSTER}{PRELOAD}timeline:\n{steps}  - {{ at: 5m, wait: true }}\ncheck: [replicas-converge]\n"
-            return self.metrics(text, "sync=delta-log", "sync.delta-log.period=1m")["full_copies"]
+            return self.metrics(text, "sync=delta-log", "sync.delta-log.period=1m")
 
         restart = "crash: node-3, for: 2s"
-        self.assertEqual(full_copies(restart), 0)
-        # As without `preload`, a source accepts only its last two ids. Two peers copy four partitions.
-        self.assertEqual(full_copies(restart, restart), 8)
-        self.assertGreaterEqual(full_copies("crash: node-3", "restart: { target: node-3, wipe: data }"), 8)
+        once, twice = after(restart), after(restart, restart)
+        self.assertLess(once["repair_bytes"], 10_000)
+        # As without `preload`, a source accepts only its last two ids. The peers then send digests of
+        # all their records, and get none back.
+        self.assertGreater(twice["repair_bytes"], 2 * once["repair_bytes"])
+        self.assertEqual((once["full_copies"], twice["full_copies"]), (0, 0))
+        self.assertGreater(after("crash: node-3", "restart: { target: node-3, wipe: data }")["repair_bytes"], twice["repair_bytes"])
 
     def test_a_backlog_that_is_too_short_costs_a_full_copy(self):
         metrics = self.metrics(OUTAGE, "sync=delta-log", "sync.delta-log.period=0s", "sync.delta-log.backlog=64KiB")

@@ -53,9 +53,11 @@ class Racing(Case):
     def test_a_close_race_gets_more_seeds_unless_the_costs_are_equal(self):
         equal = self.candidates("candidates: { a: hinted-handoff, b: hinted-handoff }")
         self.assertEqual([(each["rank"], each["seeds"]) for each in equal.values()], [("best", 6), ("tied", 6)])
-        # Another number of clients changes the draws, but not what they cost on average.
+        # Another number of clients changes the draws, and the medians differ by more than 1%.
         close = self.candidates("""
-candidates: { a: hinted-handoff, b: { sync: hinted-handoff, timeline.outage.workload.clients: 1 } }""")
+candidates:
+  a: hinted-handoff
+  b: { sync: hinted-handoff, timeline.outage.workload.clients: 1, timeline.outage.workload.for: 10300ms }""")
         self.assertGreater(min(each["seeds"] for each in close.values()), 6)
 
     def test_the_winner_of_scaled_runs_is_confirmed(self):

@@ -15,6 +15,8 @@ trap 'rm -rf "$work"' EXIT
 export CCACHE_BASEDIR=$work CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros
 cp -r "$here/project" "$work/project"
 cp "$here"/../../../{scenarios/strategies/bloom/*.*,sim/app/templates/strategy/cpp/sync.cpp} "$work/project"
+# The mechanism with the bug takes the name of a preset, which it must hide.
+sed -i 's/"my-sync"/"full-sync"/' "$work/project/sync.cpp"
 echo 'target_sources(my-rejoin PRIVATE bloom.cpp sync.cpp)' >>"$work/project/CMakeLists.txt"
 
 fail() { # MESSAGE...
@@ -68,6 +70,6 @@ says 1 'my-rejoin run power_cut.yaml' "$mine" run power_cut.yaml --sync none
 says 1 'my-rejoin run' "$mine" fuzz power_cut.yaml --sync none --runs 3 --save-dir "$work/found"
 says 0 'broke: no-empty-answer' "$mine" shrink power_cut.yaml --sync none
 says 0 'copy-back' "$mine" compare power_cut.yaml --sync none,copy-back --seeds 3
-says 1 'delete' "$mine" fuzz scenario.yaml --sync my-sync --runs 20 -x --no-shrink
+says 1 'delete' "$mine" fuzz scenario.yaml --sync full-sync --runs 20 -x --no-shrink
 says 0 'PASS' "$mine" fuzz scenario.yaml --sync bloom --runs 100
-says 0 'bloom' "$mine" compare compare.yaml --sync bloom,my-sync,merkle,rateless-iblt --seeds 1
+says 0 'bloom' "$mine" compare compare.yaml --sync bloom,full-sync,merkle,rateless-iblt --seeds 1

@@ -40,8 +40,10 @@ std::vector<std::string> mechanisms_of(const Schedule& schedule) {
 }
 
 TEST_CASE("presets: each is a composition that is not refused") {
-  CHECK(Presets::names() == std::vector<std::string>{"cassandra", "cockroach", "garage", "kafka",
-                                                     "mongodb", "postgres", "redis", "riak"});
+  CHECK(Presets::names() == std::vector<std::string>{"anti-entropy", "cassandra", "cockroach",
+                                                     "full-sync", "garage", "kafka", "mongodb",
+                                                     "postgres", "redis", "riak", "sync-manager",
+                                                     "version-vectors"});
   for (const PresetSpec& preset : Presets::all()) {
     CAPTURE(preset.name);
     const auto scenario =
@@ -53,7 +55,8 @@ TEST_CASE("presets: each is a composition that is not refused") {
     CHECK(check_schedule(*schedule).empty());
     CHECK(complaints_about(*schedule).empty());
     CHECK(doubts_about(*schedule).empty());
-    CHECK(preset.details.find("Sources: ") != std::string::npos);
+    CHECK((preset.help.starts_with("A sketch") ||
+           preset.details.find("Sources: ") != std::string::npos));
     if (preset.name != "cassandra" && preset.name != "riak") continue;
     const bool streams = preset.name == "cassandra";
     std::vector<std::string> mechanisms = {"hinted-handoff", "read-repair", "merkle"};

@@ -110,7 +110,9 @@ TEST_CASE("an override names a preset, or changes a mechanism that one has broug
   const std::string plain = "format: 1\ntimeline: []\nsync: none\nversions: none\n";
   const Schedule named = under_preset(plain, {{"sync", "known-system"}});
   CHECK(mechanisms_of(named) == Names{"rejoin-sync", "hook-copy"});
-  CHECK(named.node.store.versions == VersionScheme::none);  // the file says so
+  CHECK(named.node.store.versions == VersionScheme::timestamp);  // the file has none
+  const Schedule forced = under_preset(plain, {{"sync", "known-system"}, {"versions", "none"}});
+  CHECK(forced.node.store.versions == VersionScheme::none);
   const std::vector<Override> both = {{"sync", "known-system"}, {"sync.rejoin-sync.delay", "3s"}};
   const Schedule changed = under_preset(plain, both);
   CHECK(changed.node.sync.mechanisms[0].params.get<Duration>("delay") == 3s);

@@ -1,48 +1,96 @@
-// The traffic of a day as a stacked bar for each candidate. All conditions share one scale.
+// Traffic as a stacked bar for each candidate: the ledger of its cost, and all traffic of a day.
+// All conditions share one scale.
 
-import type { DailyTraffic, Question } from '../data';
+import type { Question } from '../data';
 import { h } from '../dom';
 import { metric } from '../format';
+import { hue } from '../theme';
 
-const PARTS = ['client', 'replication', 'upkeep', 'repair'] as const;
+interface Bar {
+  name: string;
+  disqualified: boolean;
+  parts: [name: string, bytes: number][];
+  remark: string;
+}
+interface Group {
+  condition: string;
+  bars: Bar[];
+}
+
+const DAY_PARTS = ['client', 'replication', 'upkeep', 'repair'] as const;
 
 const bytes = (count: number): string => metric('total_day_bytes', count);
+const total = (bar: Bar): number => bar.parts.reduce((sum, [, size]) => sum + size, 0);
 
-function stacked_bar(day: DailyTraffic, most: number): HTMLElement {
-  const segments = PARTS.map((part) => {
-    const segment = h('i', { 'data-part': part });
-    segment.style.width = `${(100 * day[part]) / most}%`;
-    return segment;
-  });
-  const parts = PARTS.map((part) => `${part} ${bytes(day[part])}`).join(', ');
-  const zones = day.cross_zone === null ? '' : `; ${bytes(day.cross_zone)} between zones`;
+function swatch(part: number, width: string): HTMLElement {
+  const element = h('i');
+  element.style.background = hue(part);
+  element.style.width = width;
+  return element;
+}
+
+function stacked_bar(bar: Bar, most: number): HTMLElement {
+  const segments = bar.parts.map(([, size], i) => swatch(i, `${(100 * size) / most}%`));
+  const parts = bar.parts.flatMap(([name, size]) => (size ? [`${name} ${bytes(size)}`] : []));
+  const mark = bar.disqualified ? h('span', { class: 'bad' }, ' × disqualified') : null;
   return h(
     'li',
-    {},
-    h('span', {}, h('b', {}, day.name), ` ${bytes(day.total)}`),
+    { class: bar.disqualified ? 'disqualified' : null },
+    h('span', {}, h('b', {}, bar.name), ` ${bytes(total(bar))}`, mark),
     h('div', { class: 'stack', 'aria-hidden': 'true' }, ...segments),
-    h('span', { class: 'sub' }, parts + zones),
+    h('span', { class: 'sub' }, parts.join(', ') + bar.remark),
   );
 }
 
 /** Null if no candidate's traffic was measured. */
-export function daily_traffic({ traffic }: Question): HTMLElement | null {
-  const most = Math.max(0, ...traffic.flatMap(({ bars }) => bars.map((day) => day.total)));
+function chart(id: string, title: string, groups: Group[]): HTMLElement | null {
+  const all = groups.flatMap(({ bars }) => bars);
+  const most = Math.max(0, ...all.map(total));
   if (most === 0) return null;
-  const keys = PARTS.map((part) => h('li', {}, h('i', { 'data-part': part }), part));
-  const groups = traffic.map(({ condition, bars }) =>
+  const keys = all[0].parts.flatMap(([name], i) =>
+    all.some((bar) => bar.parts[i][1] > 0) ? [h('li', {}, swatch(i, ''), name)] : [],
+  );
+  const lists = groups.map(({ condition, bars }) =>
     h(
       'div',
       {},
       condition && h('h3', {}, `With ${condition}`),
-      h('ol', {}, ...bars.map((day) => stacked_bar(day, most))),
+      h('ol', {}, ...bars.map((bar) => stacked_bar(bar, most))),
     ),
   );
   return h(
     'section',
-    { class: 'recommendation daily', 'aria-labelledby': 'daily' },
-    h('h2', { id: 'daily' }, 'Traffic for a day'),
+    { class: 'recommendation daily', 'aria-labelledby': id },
+    h('h2', { id }, title),
     h('ul', { class: 'legend' }, ...keys),
-    h('div', { class: 'conditions' }, ...groups),
+    h('div', { class: 'conditions' }, ...lists),
   );
+}
+
+export function daily_traffic({ traffic }: Question): HTMLElement | null {
+  const groups = traffic.map(({ condition, bars }) => ({
+    condition,
+    bars: bars.map((day): Bar => ({
+      name: day.name,
+      disqualified: day.disqualified,
+      parts: DAY_PARTS.map((part) => [part, day[part]]),
+      remark: day.cross_zone === null ? '' : `; ${bytes(day.cross_zone)} between zones`,
+    })),
+  }));
+  return chart('daily', 'Traffic for a day', groups);
+}
+
+export function ledgers({ ranking, ledger_title }: Question): HTMLElement | null {
+  const groups = ranking.map(({ condition, candidates }) => ({
+    condition: Object.values(condition).join('/'),
+    bars: candidates
+      .filter((each) => each.ledger)
+      .map(({ name, rank, ledger }): Bar => ({
+        name,
+        disqualified: rank === 'disqualified',
+        parts: Object.entries(ledger ?? {}).map(([key, size]) => [key.replaceAll('_', ' '), size]),
+        remark: '',
+      })),
+  }));
+  return chart('ledger', ledger_title, groups);
 }

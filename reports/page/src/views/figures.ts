@@ -75,7 +75,7 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
           'span',
           { class: data.question ? 'unbroken' : null },
           inline_glyph(data.strategies.indexOf(strategy), scope.standing(strategy, cell)),
-          breakable(strategy.name),
+          breakable(scope.label(strategy, cell)),
           // Without a question, conditions are whole paths, which are too wide for a column.
           data.cells.length > 1 && !data.question
             ? h('div', { class: 'sub' }, breakable(data.cells[cell]))

@@ -130,7 +130,7 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
           y2: Y.at(level.high, index),
         }),
       );
-      const is_out = data.question?.disqualified[index].includes(level.cell);
+      const is_out = scope.is_disqualified(strategy, level.cell);
       const mark = glyph(index, is_out ? 'broken' : 'kept', 11);
       mark.setAttribute('transform', `translate(${x(level.size)} ${y})`);
       group.append(mark);

@@ -67,6 +67,7 @@ export function decision_map(scope: Scope): DecisionMap {
     ground(X, Y, height);
     const inside = s('g', { 'clip-path': 'url(#map-plot)' });
     picture.append(inside);
+    inside.append(...limit_lines(X, Y));
     for (const mark of marks) inside.append(spread(mark, X, Y));
     const mine = (dot: Dot): boolean => dot.strategy === scope.picked;
     inside.append(draw_dots(dots.filter((dot) => !mine(dot))));
@@ -84,11 +85,13 @@ export function decision_map(scope: Scope): DecisionMap {
         zoom: shown,
         apart,
         marks: data.strategies.map((st) => scope.summary(st, name)?.median ?? null),
-        values: data.strategies.flatMap((st) => {
-          const sum = scope.summary(st, name);
-          const all = valid(scope.points(st)).map((p) => p.metrics[name] ?? null);
-          return sum ? [...all, sum.median, sum.p10, sum.p90] : all;
-        }),
+        values: data.strategies
+          .flatMap((st) => {
+            const sum = scope.summary(st, name);
+            const all = valid(scope.points(st)).map((p) => p.metrics[name] ?? null);
+            return sum ? [...all, sum.median, sum.p10, sum.p90] : all;
+          })
+          .concat(scope.limits(name)),
       });
     return [
       ruler(scope.x, [plot.left, plot.right], [part[0], part[1]], narrow ? 52 : 70),
@@ -172,6 +175,14 @@ export function decision_map(scope: Scope): DecisionMap {
     );
   }
 
+  function limit_lines(X: Ruler, Y: Ruler): SVGElement[] {
+    const { left, right, top, bottom } = plot;
+    return [
+      ...scope.limits(scope.x).map((x) => ({ x1: X.at(x), x2: X.at(x), y1: top, y2: bottom })),
+      ...scope.limits(scope.y).map((y) => ({ x1: left, x2: right, y1: Y.at(y), y2: Y.at(y) })),
+    ].map((ends) => s('line', { class: 'limit', ...ends }));
+  }
+
   function spread(mark: Mark, X: Ruler, Y: Ruler): SVGGElement {
     const { x, y, index, middle: at } = mark;
     const end = (ruler: Ruler, value: number | null): number => ruler.at(value, index);
@@ -219,14 +230,14 @@ export function decision_map(scope: Scope): DecisionMap {
       const standing = scope.standing(strategy);
       const picked = strategy === scope.picked;
       const front = scope.on_front(strategy);
-      const says = `${strategy.name}: ${metric(scope.x, mark.x.median)} ${scope.words(scope.x)}, ${metric(scope.y, mark.y.median)} ${scope.words(scope.y)}; ${standing_words(standing)}${front ? '; on the Pareto front' : ''}`;
+      const says = `${scope.label(strategy)}: ${metric(scope.x, mark.x.median)} ${scope.words(scope.x)}, ${metric(scope.y, mark.y.median)} ${scope.words(scope.y)}; ${standing_words(standing)}${front ? '; on the Pareto front' : ''}`;
       const shape = glyph(index, standing, picked ? 18 : 14);
       shape.setAttribute('transform', `translate(${at[0]} ${at[1]})`);
       group.append(
         s(
           'g',
           {
-            class: picked ? 'strategy picked' : 'strategy',
+            class: `strategy${picked ? ' picked' : ''}${scope.is_disqualified(strategy) ? ' disqualified' : ''}`,
             tabindex: 0,
             role: 'button',
             'aria-label': says,
@@ -248,7 +259,8 @@ export function decision_map(scope: Scope): DecisionMap {
   function name_beside(mark: Mark, boxes: Boxes, width: number): SVGElement[] {
     const { strategy, at } = mark;
     const did = [mark.x, mark.y].find((sum) => sum.median === null);
-    const besides = did ? ` reached in ${did.n} of ${did.n + did.absent} runs` : '';
+    const reached = did ? ` reached in ${did.n} of ${did.n + did.absent} runs` : '';
+    const besides = scope.is_disqualified(strategy) ? ' disqualified' : reached;
     const room = strategy.name.length * 7.3 + besides.length * 6;
     const [x, y, right] = free_place(at, room, boxes, width) ?? [at[0] + 14, at[1] + 4, true];
     const text = s(
@@ -314,6 +326,9 @@ export function decision_map(scope: Scope): DecisionMap {
       zoom.whole && rulers.some((r) => r.panels.filter((p) => p.kind === 'values').length > 1);
     caption.textContent = [
       'Marks are medians, lines span the 10th to the 90th percentile, and each dot is a run.',
+      scope.limits(scope.x).length + scope.limits(scope.y).length > 0
+        ? 'A dashed line is a limit of the goal.'
+        : '',
       folded ? 'Gaps in the background mark empty ranges that were removed.' : '',
       away
         ? `${data.subject === 'system' ? plural(away, 'system') : plural(away, 'strategy', 'strategies')} outside this part of the map.`

@@ -5,6 +5,7 @@ import type { ComparisonData, Question } from '../data';
 import { command, h } from '../dom';
 import { plural } from '../format';
 import { framed, plain_table, titled_row } from '../table';
+import { matrix } from './matrix';
 
 function text_table(heads: string[], texts: string[][], caption: string): HTMLElement {
   const rows = texts.map(([title, ...cells]) =>
@@ -16,20 +17,33 @@ function text_table(heads: string[], texts: string[][], caption: string): HTMLEl
   return framed(plain_table(null, heads, rows), caption).element;
 }
 
+/** A phone shows only three columns, so the first joins the condition and the name, and the result is next. */
+function result_first(row: string[], name: number): string[] {
+  return [row.slice(0, name + 1).join(', '), ...row.slice(-1), ...row.slice(name + 1, -1)];
+}
+
 export function recommendation(question: Question): HTMLElement {
   const { heads, rows, caption } = question.candidates;
+  const name = heads.lastIndexOf('candidate');
+  const incidents = matrix(question);
+  const reasons = incidents ? question.losers : [...question.losers, ...question.whys];
   return h(
     'section',
     { class: 'recommendation', 'aria-labelledby': 'recommendation' },
     h('h2', { id: 'recommendation' }, 'Recommendation'),
     h('p', {}, question.goal),
     h('p', { class: 'finding calm' }, h('b', {}, question.answer)),
+    incidents,
     ...question.warnings.map((sentence) => h('p', { class: 'finding' }, sentence)),
-    text_table(heads, rows, caption),
+    text_table(
+      result_first(heads, name),
+      rows.map((row) => result_first(row, name)),
+      caption,
+    ),
     question.scale > 1
       ? h('p', { class: 'note' }, 'All other values and charts on this page are estimates too.')
       : '',
-    ...question.losers.map((sentence) => h('p', { class: 'note' }, sentence)),
+    ...reasons.map((sentence) => h('p', { class: 'note' }, sentence)),
     text_table(question.heads, question.rows, 'The winner and the runner-up'),
   );
 }

@@ -144,7 +144,7 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
     }
     const index = data.strategies.indexOf(strategy);
     element.replaceChildren(
-      h('h3', {}, inline_glyph(index, scope.standing(strategy)), strategy.name),
+      h('h3', {}, inline_glyph(index, scope.standing(strategy)), scope.label(strategy)),
       data.cells.length > 1 ? h('p', { class: 'sub' }, `with ${scope.cell_words(scope.cell)}`) : '',
       promises(strategy),
       strategy.name === data.reference

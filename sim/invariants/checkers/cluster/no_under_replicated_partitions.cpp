@@ -2,7 +2,6 @@
 #include <set>
 #include <utility>
 
-#include "model/schedule.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/world/stopped_followers.hpp"
 
@@ -109,10 +108,8 @@ class NoUnderReplicatedPartitions final : public Invariant {
     };
     // A staged move waits for a dead member, which may be its source or its target.
     const auto is_dead = [&world](const auto& member) { return !world.node(member.node).up; };
-    const Schedule* const schedule = aftermath().schedule;
     const bool has_stages =
-        !world.map().changed.empty() || world.has_primaries() ||
-        (schedule != nullptr && schedule->node.partitioning.rebalance == Rebalance::staged);
+        !world.map().changed.empty() || world.has_primaries() || aftermath().stages_moves;
     if (has_stages && std::ranges::any_of(world.members(), is_dead) &&
         member_owners(world, partition).size() < world.copies_wanted())
       return true;

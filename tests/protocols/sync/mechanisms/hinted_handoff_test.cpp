@@ -94,13 +94,13 @@ TEST_CASE("hinted-handoff: an owner that is back gets what it missed, and the hi
   CHECK(cluster.deliveries() == before);  // and then there is silence
 }
 
-TEST_CASE("hinted-handoff: an owner that is not heard of is tried once a round") {
+TEST_CASE("hinted-handoff: an owner that is not heard of gets a probe once a round, and no hint") {
   Handoff cluster(Given{{"retry", "2s"}});
   cluster.node(3).crash();
   cluster.keep_many(1, 20);
   cluster.run_for(9s);
-  CHECK(cluster.deliveries() >= 3);
-  CHECK(cluster.deliveries() <= 5);
+  CHECK(cluster.deliveries() == 0);
+  CHECK(cluster.world().count(sync_detail::HintProbe::kind) == 4);
   cluster.come_back(3);
   cluster.run_for(3s);
   CHECK(cluster.node(3).contents().size() == 19);
@@ -119,6 +119,33 @@ TEST_CASE("hinted-handoff: a hint ends when it is durable at its owner, and not 
   cluster.node(3).hold_syncs(false);
   cluster.run_for(100ms);
   CHECK(cluster.ends().size() == 1);
+}
+
+TEST_CASE("hinted-handoff: an owner that is heard, but slow to answer, gets each hint once") {
+  Handoff cluster;
+  cluster.node(3).crash();
+  cluster.keep_many(1, 4);
+  cluster.come_back(3);
+  cluster.node(3).hold_syncs(true);
+  for (int second = 0; second < 30; ++second) {
+    cluster.hear();
+    cluster.run_for(1s);
+  }
+  cluster.node(3).hold_syncs(false);
+  cluster.run_for(1s);
+  CHECK(cluster.ends().size() == 3);
+  CHECK(cluster.deliveries() == 3);
+}
+
+TEST_CASE("hinted-handoff: a new owner that is down is probed, too") {
+  Handoff cluster;
+  cluster.node(2).crash();
+  cluster.lend();
+  cluster.run_for(1min);
+  CHECK(cluster.deliveries() == 1);
+  cluster.come_back(2);
+  cluster.run_for(11s);
+  CHECK(cluster.deliveries() > 1);
 }
 
 TEST_CASE("hinted-handoff: what the owner wrote meanwhile stays when it is newer") {

@@ -1,4 +1,4 @@
-#include "sim/app/commands/compare_plan.hpp"
+#include "sim/app/compare/plan.hpp"
 
 #include <fmt/format.h>
 
@@ -12,8 +12,11 @@
 #include "model/records/metrics.hpp"
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
+#include "reports/comparison/words.hpp"
 #include "sim/app/cli/shell.hpp"
-#include "sim/app/commands/compare_mixed.hpp"
+#include "sim/app/compare/forecast.hpp"
+#include "sim/app/compare/incidents.hpp"
+#include "sim/app/compare/mixed.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/os/file.hpp"
 #include "sim/run/long_run.hpp"
@@ -92,7 +95,7 @@ class ComparedMechanisms {
   explicit ComparedMechanisms(const CompareCommand& command) : command_(command) {
     for (const std::string& strategy : command.strategies) {
       std::set<std::string>& names = of_.emplace_back();
-      Selection selection = with_strategy(command, strategy);
+      Selection selection = in_first_incident(with_strategy(command, strategy), command);
       std::erase_if(selection.overrides, [&](const sim::Override& each) {
         return !about(each.path).empty() || !applies_to(command, of_.size() - 1, each.path);
       });
@@ -355,7 +358,8 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
     complain(mechanisms.wrong(each.is_from_file ? "condition" : "--vary", each.path));
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
-  const auto jobs = load_without_strategy(command.selection);
+  auto jobs = load_without_strategy(command.selection);
+  if (!jobs) jobs = load_without_strategy(in_first_incident(command.selection, command));
   if (!jobs) return tl::unexpected(jobs.error());
   const Job& job = jobs->front();
   const auto schedule = job.scenario.materialise(command.seeds.first);
@@ -390,6 +394,7 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   out.seeds_asked = command.seeds.count();
   out.thresholds = job.scenario.thresholds();
   out.goal = job.scenario.question().goal;
+  out.goal.is_asked |= incidents_of(command) != nullptr;
   // Thresholds and baselines need every seed of every strategy.
   out.is_raced = out.goal.is_asked && !command.has_seeds && out.thresholds.empty() &&
                  command.baseline.empty() && command.save_baseline.empty();
@@ -414,6 +419,8 @@ std::string overlap_problem(const CompareCommand& command) {
     return names;
   };
   for (const sim::Override& each : command.selection.overrides) {
+    if (same_name(each.path, kIncidentPath) && incidents_of(command) != nullptr)
+      return error_text("`incident` is both set and varied", "use only --set or only --vary");
     const bool replaces_all = command.flag == "--sync" || !command.candidates.empty();
     if ((replaces_all && same_name(each.path, "sync")) || setters(each.path).size() > 1) {
       return error_text("--set " + each.path + " would replace what is being compared",
@@ -448,25 +455,24 @@ std::string command_problem(const CompareCommand& command) {
                     hint_of(command.reference, command.strategies, "strategies"));
 }
 
-std::string rough_time(Duration time) {
-  if (time < 2min) return fmt::format("{} s", (time + 5s) / 10s * 10);
-  return time < 2h ? fmt::format("{} min", (time + 30s) / 1min)
-                   : fmt::format("{} h", (time + 30min) / 1h);
-}
-
-std::string forecast_of(const sim::ComparisonSize& size, bool is_spread) {
-  if (size.elapsed_time < 5s) return {};
-  return fmt::format("note: this should take about {}{} up to {} of memory{}\n",
-                     rough_time(is_spread ? size.processor_time : size.elapsed_time),
-                     is_spread ? " of processor time, and each run" : " and",
-                     sim::memory_text(is_spread ? size.run_bytes : size.total_bytes),
-                     size.scale > 1 ? fmt::format(", with sweeps at 1/{} scale", size.scale) : "");
+// The command that works, if all that some strategies lack is versions.
+std::string versions_hint(CompareCommand command) {
+  if (command.flag != "--sync") return {};
+  std::erase_if(command.selection.overrides,
+                [](const sim::Override& each) { return same_name(each.path, "versions"); });
+  command.selection.overrides.push_back(simplest_versions());
+  const ComparedMechanisms mechanisms(command);
+  auto plan = begin_plan(command, mechanisms);
+  if (!plan || !load_all(command, mechanisms, plan->record)) return {};
+  plan->record.seeds = plan->record.seeds_asked;
+  return "  hint: give all strategies versions: " + reports::compare_command(plan->record) + "\n";
 }
 
 }  // namespace
 
 tl::expected<CompareCommand, std::string> with_question(CompareCommand command) {
-  const auto jobs = load_without_strategy(command.selection);
+  add_incidents(command);
+  const auto jobs = load_without_strategy(in_first_incident(command.selection, command));
   if (!jobs) return tl::unexpected(jobs.error());
   const sim::ComparisonQuestion& question = jobs->front().scenario.question();
   for (const sim::ComparisonQuestion::Condition& condition : question.conditions) {
@@ -481,7 +487,7 @@ tl::expected<CompareCommand, std::string> with_question(CompareCommand command) 
   if (command.strategies.empty()) command.candidates = question.candidates;
   if (!command.candidates.empty()) {
     // A candidate's settings come before --set, so they can remove only what the file has.
-    const auto plain = load_open({.files = command.selection.files});
+    const auto plain = load_open({.files = command.selection.files, .is_compared = true});
     separate_settings((plain ? plain : jobs)->front().scenario.tree(), command);
   }
   if (!command.strategies.empty()) {
@@ -512,7 +518,7 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
   auto plan = begin_plan(command, mechanisms);
   if (!plan) return plan;
   auto scenarios = load_all(command, mechanisms, plan->record);
-  if (!scenarios) return tl::unexpected(scenarios.error());
+  if (!scenarios) return tl::unexpected(scenarios.error() + versions_hint(command));
   if (std::string problem = tolerance_problem(*scenarios, plan->record); !problem.empty())
     return tl::unexpected(std::move(problem));
   warn_of_placement(*scenarios, plan->record);

@@ -1,4 +1,4 @@
-#include "sim/app/commands/compare_mixed.hpp"
+#include "sim/app/compare/mixed.hpp"
 
 #include <algorithm>
 

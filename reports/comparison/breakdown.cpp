@@ -1,0 +1,110 @@
+#include "reports/comparison/breakdown.hpp"
+
+#include <algorithm>
+
+#include "model/text/listing.hpp"
+#include "reports/comparison/candidate.hpp"
+#include "reports/comparison/defeats.hpp"
+#include "reports/comparison/words.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+// A cheap candidate must not look like a good one if it does not do the job.
+Cell marked_name(const Recommendation& condition, const RankedCandidate& candidate) {
+  const std::string name = name_in_condition(condition, candidate);
+  return candidate.rank == CandidateRank::disqualified ? Cell{name + " (disqualified)", Paint::dim}
+                                                       : Cell{name};
+}
+
+}  // namespace
+
+std::string name_in_condition(const Recommendation& condition, const RankedCandidate& candidate) {
+  return candidate.name + (condition.values.empty() ? "" : ", " + join(condition.values, "/"));
+}
+
+Table matrix_table(const ComparisonRecord& record) {
+  const Recommendations& all = record.recommendations;
+  if (all.incidents.empty()) return {};
+  Table out{.columns = {{"candidate"}}};
+  for (const std::string& name : all.incidents) out.columns.push_back({name});
+  out.columns.push_back({record.goal.maximizes ? "value" : "cost", Align::right});
+  for (const Recommendation& condition : all.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      std::vector<Cell>& row = out.rows.emplace_back();
+      row.push_back({name_in_condition(condition, each),
+                     each.rank <= CandidateRank::tied ? Paint::good : Paint::plain});
+      for (const RankedCandidate& result : each.incidents)
+        row.push_back({harm_words(record, result), result.defeat ? Paint::warn : Paint::plain});
+      row.push_back({value_text(record.goal.minimize, each.cost),
+                     each.rank == CandidateRank::disqualified ? Paint::dim : Paint::plain});
+    }
+  }
+  return out;
+}
+
+std::string matrix_caption(const ComparisonRecord& record) {
+  return std::string("A cell shows the worst seed. A cost is the ") +
+         (record.scale > 1 ? "estimated " : "") + "mean over the incidents.";
+}
+
+std::string harms_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  std::vector<std::string> harms;
+  for (std::size_t i = 0; i < candidate.incidents.size(); ++i) {
+    const RankedCandidate& result = candidate.incidents[i];
+    if (result.defeat)
+      harms.push_back(record.recommendations.incidents[i] + " (" + harm_words(record, result) +
+                      ")");
+  }
+  return "fails in " + join_words(harms, "and");
+}
+
+Table ledger_table(const ComparisonRecord& record) {
+  std::vector<std::pair<Cell, Ledger>> ledgers;
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      if (const auto ledger = ledger_of(record, each))
+        ledgers.emplace_back(marked_name(condition, each), *ledger);
+    }
+  }
+  const bool has_service =
+      std::ranges::any_of(ledgers, [](const auto& each) { return each.second.service != 0; });
+  const auto parts = std::span(kLedgerParts).first(std::size(kLedgerParts) - (has_service ? 0 : 1));
+  Table out{.columns = {{"candidate"}}};
+  for (const LedgerPart& part : parts) out.columns.push_back({part.title, Align::right});
+  out.columns.push_back({"total", Align::right});
+  for (const auto& [name, ledger] : ledgers) {
+    std::vector<Cell>& row = out.rows.emplace_back(1, name);
+    for (const LedgerPart& part : parts) row.push_back({value_text("bytes", ledger.*part.bytes)});
+    row.push_back({value_text("bytes", ledger.total())});
+  }
+  return out;
+}
+
+std::string ledger_title(const ComparisonRecord& record) {
+  return "Ledger of " + metric_words(ledger_metric(record));
+}
+
+Table traffic_table(const ComparisonRecord& record) {
+  const Recommendations& all = record.recommendations;
+  std::vector<TrafficPart> parts(std::begin(kTrafficParts), std::end(kTrafficParts));
+  parts.push_back({"total", "total_day_bytes"});
+  if (metric_names(record).contains("cross_zone_day_bytes"))
+    parts.insert(parts.end(),
+                 {{"within zones", "same_zone_day_bytes"}, {"between", "cross_zone_day_bytes"}});
+  Table out{.columns = {{"candidate"}}};
+  for (const TrafficPart& part : parts) out.columns.push_back({part.name, Align::right});
+  for (const Recommendation& condition : all.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      if (!typical_value(record, each, "total_day_bytes")) continue;
+      std::vector<Cell>& row = out.rows.emplace_back();
+      row.push_back(marked_name(condition, each));
+      for (const TrafficPart& part : parts)
+        row.push_back({value_text(part.metric, typical_value(record, each, part.metric))});
+    }
+  }
+  return out;
+}
+
+}  // namespace rejoin::reports

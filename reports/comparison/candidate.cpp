@@ -1,0 +1,116 @@
+#include "reports/comparison/candidate.hpp"
+
+#include <algorithm>
+
+#include "reports/comparison/parts.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+const ComparedRun& typical_run(const ComparisonRecord& record, const RankedCandidate& result) {
+  const auto runs = runs_of(record, result.strategy, result.cell);
+  const auto run = std::ranges::find_if(runs, [&](const ComparedRun& each) {
+    return ranked_value(each, record.goal.minimize) == result.cost;
+  });
+  return run == runs.end() ? runs.front() : *run;
+}
+
+}  // namespace
+
+std::optional<std::int64_t> ranked_value(const ComparedRun& run, const std::string& metric) {
+  static_assert(kNever == Duration::max().count());
+  const auto& latencies = run.details.latencies_with_failures;
+  if (latencies.contains(metric)) return latencies.at(metric);
+  const std::optional<std::int64_t> value = metric_of(run, metric);
+  if (!value || metric != "failed_operations") return value;
+  // Those that fail are among those that were due.
+  return std::max(
+      *value, std::min(run.details.held_up_operations, metric_of(run, "operations").value_or(0)));
+}
+
+std::optional<std::int64_t> mean_of(const MetricValues& values) {
+  __int128 sum = 0;
+  for (const std::optional<std::int64_t>& value : values) {
+    if (!value || *value == kNever) return value;
+    sum += *value;
+  }
+  return static_cast<std::int64_t>(sum / std::ssize(values));
+}
+
+std::optional<std::int64_t> typical_value(const ComparisonRecord& record,
+                                          const RankedCandidate& candidate,
+                                          const std::string& metric) {
+  MetricValues values;
+  for (const RankedCandidate& part : candidate.parts())
+    values.push_back(metric_of(typical_run(record, part), metric));
+  return mean_of(values);
+}
+
+std::optional<std::int64_t> paired_mean(const ComparisonRecord& record,
+                                        const RankedCandidate& candidate,
+                                        const std::string& metric) {
+  MetricValues values;
+  for (const RankedCandidate& part : candidate.parts()) {
+    for (const ComparedRun& run :
+         runs_of(record, part.strategy, part.cell).first(candidate.common_seeds))
+      values.push_back(metric_of(run, metric));
+  }
+  return mean_of(values);
+}
+
+Ledger paired_ledger(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  const std::string metric = ledger_metric(record);
+  Ledger sum;
+  for (const RankedCandidate& part : candidate.parts()) {
+    for (const ComparedRun& run :
+         runs_of(record, part.strategy, part.cell).first(candidate.common_seeds)) {
+      if (run.details.ledgers.contains(metric))
+        sum = sum + run.details.ledgers.at(metric).scaled_to(metric_of(run, metric).value_or(0));
+    }
+  }
+  return sum;
+}
+
+std::string ledger_metric(const ComparisonRecord& record) {
+  const auto has_it = [&record](const ComparedRun& run) {
+    return run.details.ledgers.contains(record.goal.minimize);
+  };
+  return std::ranges::any_of(record.runs, has_it) ? record.goal.minimize : "repair_bytes";
+}
+
+std::optional<Ledger> ledger_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  const std::string metric = ledger_metric(record);
+  Ledger sum;
+  for (const RankedCandidate& part : candidate.parts()) {
+    const ComparedRun& run = typical_run(record, part);
+    const std::optional<std::int64_t> bytes = metric_of(run, metric);
+    if (!bytes || !run.details.ledgers.contains(metric)) return std::nullopt;
+    sum = sum + run.details.ledgers.at(metric).scaled_to(*bytes);
+  }
+  return sum.scaled_to(sum.total() / std::ssize(candidate.parts()));
+}
+
+const ComparedRun& witness_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  const Defeat defeat = candidate.defeat.value_or(Defeat{});
+  const ComparedRun* const full =
+      defeat.is_at_full_size ? record.at_full_size(candidate.strategy, candidate.cell) : nullptr;
+  return full != nullptr ? *full : record.run(candidate.strategy, candidate.cell, defeat.witness);
+}
+
+bool is_repair_time(const std::string& metric) {
+  return metric == "converged_after_ns" || metric == "redundant_after_ns";
+}
+
+bool waits_for_pass(const Defeat& defeat, const ComparedRun& witness) {
+  const CostDetails& details = witness.details;
+  return leaves_keys_behind(defeat, witness) && witness.late_period != Duration::zero() &&
+         (details.undeleted_keys == 0 || details.dropped_tombstones.empty());
+}
+
+bool leaves_keys_behind(const Defeat& defeat, const ComparedRun& witness) {
+  return defeat.kind == Defeat::Kind::never && is_repair_time(defeat.subject) &&
+         witness.details.unrepaired_keys != 0;
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,15 @@
+// A comparison runs the `incidents` of a file by varying its field `incident`.
+#pragma once
+
+#include "sim/app/compare/plan.hpp"
+
+namespace rejoin::app::compare_command {
+
+// Varies all incidents of the file, unless --set or --vary has chosen some.
+void add_incidents(CompareCommand& command);
+// Null if the command does not vary them.
+[[nodiscard]] const Vary* incidents_of(const CompareCommand& command);
+// For a look at the scenario as a whole: overrides may name a step that only the incidents have.
+[[nodiscard]] Selection in_first_incident(Selection selection, const CompareCommand& command);
+
+}  // namespace rejoin::app::compare_command

@@ -1,0 +1,14 @@
+// Decides which candidates meet the requirements of a goal, and what each costs. The invariants are
+// those of model/records/recommendation.hpp.
+#pragma once
+
+#include <vector>
+
+#include "model/records/comparison_record.hpp"
+
+namespace rejoin::sim {
+
+// The candidates are those of one condition and incident. Each ends up `beaten` or `disqualified`.
+void qualify(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates);
+
+}  // namespace rejoin::sim

@@ -1,0 +1,18 @@
+// `incidents`: named variants of a scenario, each written like a file that extends it.
+#pragma once
+
+#include <vector>
+
+#include "sim/scenario/vocabulary.hpp"
+#include "sim/scenario/yaml/tree.hpp"
+
+namespace rejoin::sim {
+
+// Checks the form of `incidents`, and merges the one that `incident` names into the file. Both
+// fields may come from overrides. Returns the other overrides, which apply on top of the incident.
+[[nodiscard]] std::vector<Override> apply_incident(Tree& file,
+                                                   const std::vector<Override>& overrides,
+                                                   const Vocabulary& vocabulary,
+                                                   Problems& problems);
+
+}  // namespace rejoin::sim
