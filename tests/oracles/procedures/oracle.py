@@ -30,13 +30,15 @@ class Findings:
 def replay(scenario, history):
     """Return the final Plan, and its `at_risk` and `rebalanced` at each change, by id."""
     plan, pending = Plan(scenario), defaultdict(list)
+    needs_one_copy = plan.store["replicate"] == "quorum" and scenario.get("client", {}).get("write") == "one"
     for step in scenario["timeline"]:
         plan.apply(step)
         if action(step) in CHANGES:
             client = step.get("client", "client-1")
             late = step.get("background", False)  # It may begin after any of the following steps.
+            sole_holders = set(plan.down) if needs_one_copy and plan.faults_end else set()
             for key in step[action(step)]["keys"]:
-                pending[client, key].append((plan.at_risk or late, plan.rebalanced or late, set(plan.down)))
+                pending[client, key].append((plan.at_risk or late, plan.rebalanced or late, sole_holders))
         for flags in pending.values():
             # A node that was down at a change, and never brought its data back, may have had the only copy.
             flags[:] = [(at_risk or bool(down & (plan.gone | plan.destroyed)), rebalanced, down & plan.down)
