@@ -45,6 +45,8 @@ void RepairQueue::fail(PartitionId partition, std::string_view reason) {
   }
   Wanted wanted = std::move(at->second.wanted);
   wanted.accept_unrepaired |= at->second.any_unrepaired;
+  if (!wanted.request.claims && at->second.any_unrepaired)
+    ++refused_passes_[{partition, wanted.request.sources}];
   if (at->second.records != 0 || at->second.question.has_most) copied_before_.insert(partition);
   client_.cancel(at->second.question.repair);
   const std::uint64_t rounds = at->second.rounds;

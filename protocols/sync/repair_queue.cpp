@@ -176,6 +176,11 @@ void RepairQueue::start(Wanted wanted) {
   const auto monotonic = static_cast<std::uint64_t>(context_.env.now().time_since_epoch().count());
   const auto wall = static_cast<std::uint64_t>(context_.env.wall_now().time_since_epoch().count());
   if (!wanted.asked_at) wanted.asked_at = context_.store.last_sequence();
+  if (!wanted.request.claims && wanted.request.merge != MergeRule::overwrite) {
+    const auto refused = refused_passes_.find({partition, wanted.request.sources});
+    wanted.accept_unrepaired |=
+        refused != refused_passes_.end() && refused->second >= kRefusedPassesMax;
+  }
 
   Repair repair;
   repair.question = {.repair = mix(mix(monotonic, wall), mix(partition.value, number)),
@@ -526,6 +531,7 @@ void RepairQueue::complete(PartitionId partition) {
   const auto at = active_.find(partition);
   const MonotonicTime started = at->second.started;
   const RepairRequest request = std::move(at->second.wanted.request);
+  if (!refused_passes_.empty()) refused_passes_.erase({partition, request.sources});
   const bool claims = request.claims && !at->second.is_short;
   const PassEnd end = at->second.is_short ? PassEnd::incomplete : PassEnd::complete;
   fact::RepairCompleted fact{partition, at->second.records, at->second.changed, started,

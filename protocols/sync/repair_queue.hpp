@@ -26,6 +26,8 @@
 // 7. While nodes are removed, a repair by quorum is also short unless it met every write quorum.
 // 8. After owners have changed, a repair by quorum that accepts unrepaired sources asks every
 //    member, and is short unless the nodes that did not answer are too few for a write quorum.
+// 9. A periodic pass is not tried again. Its source may stay unrepaired for good, for lack of a
+//    quorum, so after kRefusedPassesMax refusals the next pass accepts it, unless it overwrites.
 //
 // Not here: when a partition needs repair, and what a repaired one means for its gate.
 #pragma once
@@ -170,6 +172,8 @@ class RepairQueue final : public SourceListener {
   std::map<Waiting, std::uint64_t> orders_;  // where each is in waiting_
   std::uint64_t last_order_ = 0;
   std::set<PartitionId> copied_before_;  // by a move, or by a repair that has to be repeated
+  static constexpr std::uint32_t kRefusedPassesMax = 2;
+  std::map<std::pair<PartitionId, std::vector<NodeId>>, std::uint32_t> refused_passes_;
   bool may_start_ = false;
   MonotonicTime armed_ = kForever;  // when the queue's timer fires
   std::map<PartitionId, Repair> active_;

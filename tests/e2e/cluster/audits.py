@@ -116,6 +116,9 @@ check: [replicas-converge]
     def test_a_hint_that_waits_for_a_removed_owner_does_not_hold_up_the_others(self):
         self.holds("found/blocked_hints")
 
+    def test_a_pass_accepts_a_source_that_stays_unrepaired(self):
+        self.holds("found/unrepaired_sources")
+
     def test_a_fenced_read_may_wait_for_the_queue_of_repairs(self):
         self.holds("found/long_repair_queue")
 
