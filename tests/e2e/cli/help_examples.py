@@ -15,7 +15,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cluster"))
 from support import REJOIN, rejoin
 
 # These examples show a failure.
-FAILING = ("fuzz partition-rejoin --sync none",)
+FAILING = ("fuzz partition-rejoin --sync none", "check history.jsonl --check no-stale-read,monotonic-reads")
 # Searches that take minutes get fewer seeds.
 SHORTER = {"--runs 1000000": "--runs 20", "--runs 1000": "--runs 1000 --bug raft-no-pre-vote", "replicate=raft": "replicate=raft --runs 5",
            "partition-rejoin --sync none$": "partition-rejoin --sync none --runs 5 --no-shrink"}
@@ -50,7 +50,8 @@ def examples():
 def prepare(home, example):
     """Makes the files that the example takes for granted, and returns the commands that do the rest."""
     history = LISTS if "list-append" in example else REGISTER
-    files = {"history.edn": history, "store/latest/history.edn": history, "server": SERVER, "checker.py": "",
+    files = {"history.edn": history, "store/latest/history.edn": history, "server": SERVER,
+             "checker.py": "import sys\nsys.stdin.read()\nprint([])",
              ".config/fish/completions/other": "", ".local/share/man/man1/other": "",
              "bin/jq": "#!/bin/sh\npython3 -m json.tool", "bin/man": "#!/bin/sh\ngrep '^.TH'"}
     for name, text in files.items():
@@ -59,7 +60,7 @@ def prepare(home, example):
         (home / name).chmod(0o755)
     if example.startswith("campaign"):
         return "rejoin fuzz partition-rejoin --runs 2 && "
-    return "rejoin run partition-rejoin --out history=history.jsonl && " if "history.jsonl" in example else ""
+    return "rejoin run partition-rejoin --out jsonl=history.jsonl && " if "history.jsonl" in example else ""
 
 
 def serve(example, settings):
