@@ -18,7 +18,7 @@ namespace rejoin::sim {
 namespace {
 
 // An estimate from above of a typical round trip. None if the network loses too much for any bound.
-std::optional<Duration> usual_round_trip(const Schedule& schedule) {
+std::optional<Duration> usual_round_trip(const Schedule& schedule, Purpose purpose) {
   constexpr std::uint32_t kLightLossPpm = 20'000;
   const NetworkOptions& network = schedule.network;
   const auto mean = [](const LatencyOptions& latency) {
@@ -26,8 +26,7 @@ std::optional<Duration> usual_round_trip(const Schedule& schedule) {
   };
   std::uint64_t loss = network.loss.ppm + network.corrupt.ppm + network.weather.loss.ppm;
   Duration one_way =
-      mean(network.latency_by_purpose[static_cast<std::size_t>(Purpose::consensus)].value_or(
-          network.latency));
+      mean(network.latency_by_purpose[static_cast<std::size_t>(purpose)].value_or(network.latency));
   for (const auto& link : network.links) one_way = std::max(one_way, mean(link.latency));
   for (const auto& link : schedule.topology.links) {
     one_way += mean(link.latency);
@@ -37,13 +36,28 @@ std::optional<Duration> usual_round_trip(const Schedule& schedule) {
   return 2 * (one_way + network.weather.extra.max + schedule.host.service);
 }
 
+std::uint64_t preloaded_bytes(const Schedule& schedule) {
+  constexpr std::uint64_t kRecordOverheadBytes = 128;
+  return schedule.preload.keys.count * (schedule.preload.value_bytes + kRecordOverheadBytes);
+}
+
+// Jitter can shrink the window of a Raft snapshot to one chunk for each round trip, and the store
+// shows no progress until the last chunk has arrived.
+Duration time_for_chunks(const Schedule& schedule, std::uint64_t bytes) {
+  const Duration trip =
+      std::max<Duration>(usual_round_trip(schedule, Purpose::repair).value_or(0s), 1ns);
+  const std::uint64_t chunks = bytes / schedule.node.raft.snapshot_chunk_bytes;
+  return std::chrono::floor<std::chrono::seconds>(
+      trip * static_cast<std::int64_t>(std::min<std::uint64_t>(chunks, kNoCap / 4 / trip)));
+}
+
 }  // namespace
 
 MachineView::MachineView(const RunView& run, Kernel& kernel)
     : schedule_(run.schedule),
       world_(run.world),
       kernel_(kernel),
-      round_trip_(usual_round_trip(schedule_)) {
+      round_trip_(usual_round_trip(schedule_, Purpose::consensus)) {
   if (const auto needs = replication_of(schedule_.node).needs)
     needs_ = needs(schedule_.node, replication_params(schedule_.node));
 }
@@ -189,7 +203,6 @@ std::size_t MachineView::healthy_owners(PartitionId partition) const {
 // A replica that is needed may first have to fetch all data, from each other one. A copy that is
 // slower than that counts for as long as it has made progress.
 Duration MachineView::time_to_copy() const {
-  constexpr std::uint64_t kRecordOverheadBytes = 128;
   const NetworkOptions& network = schedule_.network;
   std::uint64_t rate = UINT64_MAX;
   for (const std::uint64_t limit :
@@ -198,9 +211,7 @@ Duration MachineView::time_to_copy() const {
         schedule_.disk.bandwidth_bytes_per_s}) {
     if (limit != 0) rate = std::min(rate, limit);
   }
-  const std::uint64_t bytes =
-      written_bytes_ +
-      schedule_.preload.keys.count * (schedule_.preload.value_bytes + kRecordOverheadBytes);
+  const std::uint64_t bytes = written_bytes_ + preloaded_bytes(schedule_);
   const auto seconds = static_cast<std::int64_t>(
       std::min<std::uint64_t>(2 * world_.copies_wanted() * bytes / rate, kNoCap / 4s));
   return std::max<Duration>(seconds * 1s,
@@ -236,7 +247,9 @@ std::optional<Duration> MachineView::time_to_lead(std::optional<PartitionId> par
   const Duration handover =
       needs_.delay + schedule_.network.stream.rto_max +
       (raft.append_backoff == Duration::zero() ? Duration() : raft.append_backoff_max);
-  if (!needs_.detector) return election + handover + time_to_copy();
+  if (!needs_.detector)
+    return election + handover + time_to_copy() +
+           time_for_chunks(schedule_, written_bytes_ + preloaded_bytes(schedule_));
   const std::optional<Duration> detection = time_to_detect();
   return detection ? std::optional(*detection + handover + time_to_copy()) : std::nullopt;
 }

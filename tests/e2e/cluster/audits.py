@@ -119,6 +119,9 @@ check: [replicas-converge]
     def test_a_pass_accepts_a_source_that_stays_unrepaired(self):
         self.holds("found/unrepaired_sources")
 
+    def test_service_may_wait_for_the_round_trips_of_a_snapshot(self):
+        self.holds("found/slow_snapshot")
+
     def test_a_fenced_read_may_wait_for_the_queue_of_repairs(self):
         self.holds("found/long_repair_queue")
 
