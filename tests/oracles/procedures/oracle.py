@@ -205,7 +205,9 @@ class Oracle:
                   if not values(read) or self.owns(node, name) != NO]
         if (plan.emptied or plan.down) and traces and all(map(self.is_blank, traces)):
             lost |= MAYBE  # A deleted value may have come back, on an owner that is now gone.
-        return lost if plan.at_risk else known(lost.low)
+        # The only tombstone may be on a node that stays down, and a read of siblings does not show it.
+        is_hidden = plan.down and any(map(key.may_hide_tombstone, copies.values()))
+        return lost if plan.at_risk or is_hidden else known(lost.low)
 
     def count_losses(self):
         lost = {name: self.lost(name, key) for name, key in self.keys.items()
