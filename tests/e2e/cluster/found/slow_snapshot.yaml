@@ -11,5 +11,5 @@ timeline:
   - { after: 3s, workload: { keys: key-1..key-999, for: 8s, think: 100ms, mix: { write: 100% }, value-size: 2KiB } }
   - { restart: node-1 }
   - { after: 1s, crash: node-2 }
-  - { workload: { keys: key-1..key-9, for: 200s, think: 1s } }
+  - { workload: { keys: key-1..key-9, for: 400s, think: 2s, mix: { read: 100% } } }
 check: [majority-serves]
