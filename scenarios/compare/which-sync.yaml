@@ -45,7 +45,7 @@ incidents:
   # Clients reach both sides. node-3 is removed, but does not learn that until the split ends.
   split:
     timeline:
-      - { label: split, at: 30s, partition: [[node-1, node-2], [node-3]], for: 32s }
+      - { label: split, at: 30s, partition: [[others], [node-3]], for: 32s }
       - { label: majority, when: { removed: node-3 }, overwrite: { keys: key-1..key-25, via: node-1 } }
       - { label: minority, overwrite: { keys: key-26..key-50, via: node-3 } }
       - *end
