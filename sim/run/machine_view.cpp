@@ -46,9 +46,9 @@ std::uint64_t preloaded_bytes(const Schedule& schedule) {
 Duration time_for_chunks(const Schedule& schedule, std::uint64_t bytes) {
   const Duration trip =
       std::max<Duration>(usual_round_trip(schedule, Purpose::repair).value_or(0s), 1ns);
-  const std::uint64_t chunks = bytes / schedule.node.raft.snapshot_chunk_bytes;
-  return std::chrono::floor<std::chrono::seconds>(
-      trip * static_cast<std::int64_t>(std::min<std::uint64_t>(chunks, kNoCap / 4 / trip)));
+  const auto most = static_cast<std::uint64_t>(kNoCap / 4 / trip);
+  const std::uint64_t chunks = std::min(bytes / schedule.node.raft.snapshot_chunk_bytes, most);
+  return std::chrono::floor<std::chrono::seconds>(trip * static_cast<std::int64_t>(chunks));
 }
 
 }  // namespace
