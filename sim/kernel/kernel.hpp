@@ -153,7 +153,17 @@ enum class Mishap : std::uint8_t {
 
 // The effect of a fault or a setting on one message, disk operation or event.
 struct Interference {
-  enum class Kind : std::uint8_t { cut, lost, held, delayed, paused, slow_host, queued, slow_disk };
+  enum class Kind : std::uint8_t {
+    cut,
+    lost,
+    held,
+    delayed,
+    slow_link,
+    paused,
+    slow_host,
+    queued,
+    slow_disk
+  };
   Kind kind{};
   EffectId effect;  // none for a setting
   Address from;     // the same as `to`, unless it concerns a link

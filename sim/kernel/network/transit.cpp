@@ -373,7 +373,8 @@ void Transit::count_narrow(const Sending& sending) {
     const std::uint64_t rate = trouble.what.bandwidth_bytes_per_s;
     if (rate == 0 || !is_on(trouble, sending)) continue;
     if (time(rate) > time(options_.link_bandwidth_bytes_per_s))
-      counts_.add({Interference::Kind::delayed, trouble.id, sending.from, sending.to, time(rate)});
+      counts_.add(
+          {Interference::Kind::slow_link, trouble.id, sending.from, sending.to, time(rate)});
   }
 }
 

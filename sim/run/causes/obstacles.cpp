@@ -30,6 +30,7 @@ std::string act_text(const Provenance::Act& act) {
     case held:
       return messages + " were held back";
     case delayed:
+    case slow_link:
       return messages + " were delayed by up to " + delay;
     case paused:
       return host + " was paused";
@@ -102,7 +103,7 @@ Obstacle worst_between(const Case& run, Address host, NodeId node, Period time) 
     const std::string step = known == run.provenance->steps.end() ? "" : known->second;
     // Queues and operations go on at the normal rate once these faults have ended.
     const auto fault = std::ranges::find(run.record.faults, step, &FaultRecord::label);
-    if (fault != run.record.faults.end() && (is_own || fault->fault == "bandwidth"))
+    if (fault != run.record.faults.end() && (is_own || act.kind == Interference::Kind::slow_link))
       act.delay = std::min(act.delay, std::max(fault->until - act.at, Duration(1ns)));
     if (act.at + act.delay < time.from) continue;
     // Loss costs the share of the time that equals its share of the messages.

@@ -7,7 +7,7 @@ namespace rejoin::sim {
 void OutageRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   const NodeId node = source.node;
   if (const auto* const fault = std::get_if<fact::FaultInjected>(&fact)) {
-    if (fault->fault == "disk-full") full_[fault->label] = fault->nodes;
+    if (fault->traits.fills_disk) full_[fault->label] = fault->nodes;
     const auto stops = [](const Claim& each) {
       return each.hold == Hold::kills || each.hold == Hold::cycles || each.hold == Hold::renews;
     };
