@@ -57,6 +57,10 @@ class Incidents(Comparison):
                 self.assertEqual(sum(cell["ledger"].values()), cell["cost"])
                 self.assertEqual(bool(cell["cause"]), cell["reason"] is not None, cell)
 
+    def test_the_split_of_which_sync_fits_any_number_of_nodes(self):
+        done = rejoin("compare", "which-sync", "--sync", "full-sync", "--set", "cluster.nodes=5", "--seeds", 1)
+        self.assertEqual(done.returncode, 0, done.stdout)
+
     def test_each_sketch_runs_the_first_incident_with_the_versions_that_it_needs(self):
         for name, results in list(WHICH_SYNC.items())[:6]:
             done = rejoin("run", "t0-t5", "--sync", name, "--no-expect")
