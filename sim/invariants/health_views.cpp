@@ -76,10 +76,19 @@ std::vector<ParamSpec> ViewsSettle::params() {
                  "time allowed after the last step; the recovery phase lasts this long if needed")};
 }
 
+// A detector watches the members that its node knows of, and starts when the node finds itself
+// among them. Without a majority, no leader can tell a node the changes that it has missed.
+std::vector<NodeId> ViewsSettle::checked_observers(const World& world) const {
+  std::vector<NodeId> out = views_.observers(world);
+  if (!world.voters().has_majority([&world](NodeId id) { return world.node(id).up; }))
+    std::erase_if(out, [&](NodeId id) { return world.node(id).applied < world.members_index(); });
+  return out;
+}
+
 // The views have been as they are since the last of these facts.
 void ViewsSettle::before(const FactEvent& event, const World& world) {
   if (!aftermath().is_recovering || !aftermath().is_healed) return;
-  if (views_.observers(world).empty()) return;
+  if (checked_observers(world).empty()) return;
   const std::optional<Disagreement> wrong = disagreement(world);
   if (!wrong) agreed_ = event.at;
   if (wrong && event.at > deadline()) report_once(*wrong, event.at, event.event);
@@ -98,18 +107,18 @@ MonotonicTime ViewsSettle::deadline() const {
 }
 
 std::optional<ViewsSettle::Disagreement> ViewsSettle::disagreement(const World& world) const {
-  const std::vector<NodeId> observers = views_.observers(world);
+  const std::vector<NodeId> observers = checked_observers(world);
   return observers.empty() ? std::nullopt : find(observers, world);
 }
 
 MonotonicTime ViewsSettle::waits_until(const World& world) const {
   if (!violations().empty()) return {};
-  return views_.observers(world).empty() || disagreement(world) ? deadline()
-                                                                : disturbed_ + warm_up_;
+  return checked_observers(world).empty() || disagreement(world) ? deadline()
+                                                                 : disturbed_ + warm_up_;
 }
 
 void ViewsSettle::at_end(const World& world, MonotonicTime at, std::uint64_t event) {
-  if (views_.observers(world).empty() || !aftermath().is_healed) return;
+  if (checked_observers(world).empty() || !aftermath().is_healed) return;
   count_judgement(cases(world));
   if (const auto wrong = disagreement(world)) report_once(*wrong, at, event);
 }

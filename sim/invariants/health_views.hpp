@@ -42,10 +42,6 @@ class HealthViews {
   [[nodiscard]] bool is_distributed() const { return is_distributed_; }
   // False if no failure detector has ever run.
   [[nodiscard]] bool is_used() const { return is_used_; }
-  // False for a member whose detector should be running, but has not started.
-  [[nodiscard]] bool takes_part(NodeId member) const {
-    return !is_distributed_ || views_.contains(member);
-  }
   [[nodiscard]] const View& view_of(NodeId observer) const;
   [[nodiscard]] Entry entry_of(NodeId observer, const fact::MemberInfo& member) const;
 
@@ -85,6 +81,8 @@ class ViewsSettle : public Invariant {
   // How many things there are to check.
   [[nodiscard]] virtual std::uint64_t cases(const World& world) const = 0;
   [[nodiscard]] const HealthViews& views() const { return views_; }
+  // The observers whose views must be right, in order.
+  [[nodiscard]] std::vector<NodeId> checked_observers(const World& world) const;
 
  private:
   [[nodiscard]] MonotonicTime deadline() const;

@@ -25,6 +25,8 @@ class ShadowMembership {
   // The newest map that any node applied; never null (epoch 0, no owners, before the first).
   [[nodiscard]] const PartitionMap& map() const { return *map_; }
   [[nodiscard]] const std::vector<fact::MemberInfo>& members() const { return members_; }
+  // A node that has applied the log up to here knows that list.
+  [[nodiscard]] LogIndex members_index() const { return members_index_; }
   [[nodiscard]] std::uint32_t partition_count() const { return partitions_; }
   // Of the newest epoch, even if it is down. None if the key has never had one.
   [[nodiscard]] NodeId primary_of(const Key& key) const {

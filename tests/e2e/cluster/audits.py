@@ -119,6 +119,9 @@ check: [replicas-converge]
     def test_a_pass_accepts_a_source_that_stays_unrepaired(self):
         self.holds("found/unrepaired_sources")
 
+    def test_a_node_cannot_learn_of_a_member_without_a_majority(self):
+        self.holds("found/unknown_member")
+
     def test_service_may_wait_for_the_round_trips_of_a_snapshot(self):
         self.holds("found/slow_snapshot")
 

@@ -43,7 +43,8 @@ class DeadNodesDetected final : public ViewsSettle {
     "Checked in the recovery phase. If the failure detector runs on every member, each running "
     "member must have declared it "
     "down. Otherwise the leader must have. The recovery phase continues until that is so, or until "
-    "`within` has passed.",
+    "`within` has passed. "
+    "While no majority of the voters runs, a node with an outdated member list is not checked.",
     {.example = "timeline:\n"
                 "  - { at: 2s, crash: node-3 }\n"
                 "  - { when: { removed: node-3 } }\n"

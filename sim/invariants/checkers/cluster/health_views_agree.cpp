@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "sim/invariants/health_views.hpp"
 
 namespace rejoin::sim::invariants::health_views_agree {
@@ -29,7 +31,9 @@ class HealthViewsAgree final : public ViewsSettle {
           return Disagreement{observer, *member, opinion + ", but " + to_name(other) + " does not",
                               "views-differ"};
         }
-        if (!views().takes_part(node) || !can_talk(observer, node)) continue;
+        const bool takes_part =
+            !views().is_distributed() || std::ranges::binary_search(observers, node);
+        if (!takes_part || !can_talk(observer, node)) continue;
         return Disagreement{observer, *member, opinion + ", although it is running and reachable",
                             "still-doubted"};
       }
@@ -56,7 +60,7 @@ class HealthViewsAgree final : public ViewsSettle {
   }
 
   [[nodiscard]] std::uint64_t cases(const World& world) const override {
-    return views().is_used() ? views().observers(world).size() : 0;
+    return views().is_used() ? checked_observers(world).size() : 0;
   }
 };
 
@@ -67,7 +71,8 @@ class HealthViewsAgree final : public ViewsSettle {
     "health in all of them. With health checks, only the leader has a view. The recovery phase "
     "continues for a minute after the last start, and then until the views agree. They must not "
     "differ for longer than `within`. `membership-agrees` checks "
-    "the member lists.",
+    "the member lists. "
+    "While no majority of the voters runs, a node with an outdated member list is not checked.",
     {.example = "membership: { detector: swim }\n"
                 "timeline:\n"
                 "  - { crash: node-3 }\n"
