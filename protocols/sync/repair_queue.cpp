@@ -351,7 +351,11 @@ bool RepairQueue::all_wait_for_each_other(const Repair& repair) const {
   const RepairRequest& request = repair.wanted.request;
   const std::size_t owners = context_.map().owners_of(repair.question.partition).size();
   const bool is_hopeless = repair.wanted.has_waited || (is_by_majority(request) && !request.wipe);
-  return is_hopeless && repair.unrepaired + 1 >= owners;
+  // A repair that asks only one source cannot hear the same from the other owners.
+  const bool has_no_other_source = repair.wanted.has_waited && request.claims &&
+                                   request.rule != SourceRule::each && repair.unrepaired == 1 &&
+                                   request.sources.size() == 1;
+  return is_hopeless && (repair.unrepaired + 1 >= owners || has_no_other_source);
 }
 
 void RepairQueue::on_pause_timer(PartitionId partition) {

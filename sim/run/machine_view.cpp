@@ -301,7 +301,8 @@ std::optional<Duration> MachineView::time_to_serve(const Operation& operation) c
     // source.
     const auto turns = static_cast<std::int64_t>(world_.map().partition_count() *
                                                  sync.mechanisms.size() / sync.fetches_in_flight);
-    const Duration queue = turns * (sync.retry_backoff + 4 * *round_trip_);
+    const Duration trip = usual_round_trip(schedule_, Purpose::repair).value_or(*round_trip_);
+    const Duration queue = turns * (sync.retry_backoff + 4 * trip);
     if (wait && sync.gate != GateMode::open &&
         (operation.kind == OperationKind::read || schedule_.client.read_first))
       *wait += queue + time_to_copy() + sync.fetch_attempts * sync.fetch_timeout;

@@ -204,6 +204,20 @@ check: [replicas-converge]
         # 2.5 s for the first four partitions, and then one backoff of 0.5 s, not five, for each further four.
         self.assertLess(report["metrics"]["converged_after_ns"], 11e9)
 
+    def test_fenced_owners_serve_again_whichever_sources_they_ask(self):
+        for source in "first", "freshest", "quorum", "all":
+            for latency in "1ms", "300ms":
+                with self.subTest(source=source, latency=latency):
+                    self.passing("""
+versions: timestamp
+gate: fence
+fetch: { in-flight: 1 }
+timeline:
+  - { at: 2s, restart: nodes }
+  - { workload: { keys: key-1..key-50, for: 10m, think: 2s, mix: { read: 100% } } }
+check: [majority-serves]
+""", f"sync={{rejoin-sync: {{source: {source}}}}}", f"network.latency-by-purpose.repair={latency}")
+
     def test_periodic_passes_get_past_a_dead_owner(self):
         dead_owner = """
 cluster: { partitions: 64 }
