@@ -213,7 +213,8 @@ versions: timestamp
 gate: fence
 fetch: { in-flight: 1 }
 timeline:
-  - { at: 2s, restart: nodes }
+  - { at: 2s, write: key-1..key-50 }
+  - { restart: nodes }
   - { workload: { keys: key-1..key-50, for: 10m, think: 2s, mix: { read: 100% } } }
 check: [majority-serves]
 """, f"sync={{rejoin-sync: {{source: {source}}}}}", f"network.latency-by-purpose.repair={latency}")
