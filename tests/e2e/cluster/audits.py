@@ -208,7 +208,7 @@ check: [replicas-converge]
         for source in "first", "freshest", "quorum", "all":
             for latency in "1ms", "300ms":
                 with self.subTest(source=source, latency=latency):
-                    self.passing("""
+                    self.assertFalse(self.broken("""
 versions: timestamp
 gate: fence
 fetch: { in-flight: 1 }
@@ -217,7 +217,7 @@ timeline:
   - { restart: nodes }
   - { workload: { keys: key-1..key-50, for: 10m, think: 2s, mix: { read: 100% } } }
 check: [majority-serves]
-""", f"sync={{rejoin-sync: {{source: {source}}}}}", f"network.latency-by-purpose.repair={latency}")
+""", f"sync={{rejoin-sync: {{source: {source}}}}}", f"network.latency-by-purpose.repair={latency}"))
 
     def test_periodic_passes_get_past_a_dead_owner(self):
         dead_owner = """
