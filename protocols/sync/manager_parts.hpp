@@ -51,7 +51,15 @@ struct ManagerParts {
   // absorb the ordered ones, which ask other sources.
   void on_repair_ordered() {
     if (coordination.is_copying()) return context.env.arm(kOrderTimer, context.env.now() + 100ms);
+    // The map that gives a new member its partitions follows its admission.
+    order_awaits_map = !context.map().names(context.self);
     for (const auto& mechanism : mechanisms) mechanism->on_repair_ordered();
+  }
+
+  // By a timer, so that the repairs which this map causes are queued first.
+  void resume_order() {
+    if (order_awaits_map && context.map().names(context.self))
+      context.env.arm(kOrderTimer, context.env.now() + 100ms);
   }
 
   void on_pass_ended(PartitionId partition, const std::string& mechanism) {
@@ -78,6 +86,7 @@ struct ManagerParts {
   std::vector<std::unique_ptr<Mechanism>> helpers;  // see MechanismSpec::provides
   std::vector<Instance> instances;                  // the mechanisms, and then the helpers
   bool watches_records = false;
+  bool order_awaits_map = false;
   Outbox outbox{context};     // for the messages of mechanisms
   std::size_t throttled = 0;  // messages that wait to get there
   std::map<std::pair<NodeId, MessageKind>, std::uint64_t> sent;

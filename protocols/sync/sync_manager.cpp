@@ -244,6 +244,7 @@ void SyncManager::on_local(const LocalEvent& event) {
         if constexpr (std::is_same_v<Event, local::ClusterChanged>) {
           if (impl_->hints) impl_->hints->on_cluster_changed(what);
           if (impl_->handover) impl_->handover->on_cluster_changed();
+          impl_->resume_order();
         }
       },
       event);

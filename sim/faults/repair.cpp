@@ -19,8 +19,9 @@ std::string says(const Params& params) {
      .kind = FaultClass::member,
      .params = {param_spec("target", ParamType::hosts, "",
                            "the nodes; each uses the mechanisms of `sync` that compare replicas, "
-                           "once it has finished any repairs after a restart, and skips a replica "
-                           "that does not answer. The next step does not wait for the repair")},
+                           "once it owns a partition and has finished any repairs after a restart, "
+                           "and skips a replica that does not answer. The next step does not wait "
+                           "for the repair")},
      .of_nodes = true,
      .of_builtin_node = true,
      .inject = inject,

@@ -26,6 +26,13 @@ class Sequences(Case):
                      f"{{ {trigger}repair: node-3 }}", "{ after: 20s }")
             self.passing(f"{self.MANUAL}timeline: [{', '.join(steps)}]\n", "trials=12")
 
+    def test_a_repair_waits_for_the_map_that_follows_a_readmission(self):
+        steps = """timeline: [{ at: 2s, crash: node-3 }, { when: { removed: node-3 }, write: key-1..key-3 },
+  { after: 5s, restart: node-3 }, { repair: node-3 }, { after: 60s }]
+"""
+        for latency in range(2, 40, 3):
+            self.passing(self.MANUAL + steps, "membership.remove-after=0s", "cluster.partitions=2", f"network.latency={latency}ms")
+
     def test_steps_of_one_instant_fire_in_their_order(self):
         steps = "timeline: [{ at: 1s, crash: node-3 }, { at: 1s, restart: node-3 }, { at: 1s, pause: node-3, for: 1s }]\n"
         self.passing(steps + "check: [raft-election-safety]\n", "trials=12")
