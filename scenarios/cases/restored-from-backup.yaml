@@ -12,5 +12,6 @@ timeline:
   - { label: restore, at: 10s, restore: node-3 }
   - { label: ask, at: 30s, read: { keys: key-1..key-40, clients: 4 }, expect: value }
 check: [acknowledged-writes-survive, no-stale-read, raft-acknowledged-entries-survive, raft-followers-catch-up, raft-state-machine-safety, replicas-converge]
+limits: { settle: 1m }  # time for the periodic passes of other mechanisms
 expect:
   violates: [raft-followers-catch-up, replicas-converge]
