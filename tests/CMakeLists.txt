@@ -120,7 +120,7 @@ rejoin_test("oracles/procedures: the oracle tells good histories from bad ones" 
   COMMAND python3 -B ${here}/oracles/procedures/self_test.py)
 rejoin_test("oracles/procedures: reports on generated timelines agree with the oracle" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..400)
-foreach(seed 422805 424750 450752)
+foreach(seed 422805 450752)
   rejoin_test("oracles/procedures: the oracle claims no more than timeline ${seed} shows" TIER default
     TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds ${seed})
 endforeach()

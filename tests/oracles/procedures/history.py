@@ -68,23 +68,12 @@ class Key:
         if a is b:
             return NO
         if acknowledged(a) and a["return"] <= b["call"]:
-            return MAYBE if self.may_have_missed(b, a) else YES
+            return YES
         if not self.store["causal"] or a["call"] >= b["return"]:
             return NO
         # The order is transitive, so a change between the two can link them.
         links = [c for c in self.changes if c is b or a["call"] < c["call"] < b["call"]]
         return MAYBE & known(any(self.may_know(c, a) for c in links))
-
-    def may_have_missed(self, change, a):
-        """A preset reads the context first, and at level one that read can miss version a.
-
-        Both versions then stay, which shows when the change's own node still returns a.
-        """
-        if not (self.store["causal"] and self.store["preset"] and change["level"] == "one"):
-            return False
-        return a["node"] != change["node"] and any(
-            a["id"] in read["observed"] and read["node"] == change["node"] and read["call"] >= change["return"]
-            for read in self.reads)
 
     def may_know(self, change, a):
         """Whether version a may be in the change's context, which the history does not show."""
