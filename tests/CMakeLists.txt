@@ -121,7 +121,7 @@ rejoin_test("oracles/procedures: the oracle tells good histories from bad ones" 
 rejoin_test("oracles/procedures: reports on generated timelines agree with the oracle" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..400)
 foreach(seed 422805 450752)
-  rejoin_test("oracles/procedures: the oracle claims no more than timeline ${seed} shows" TIER default
+  rejoin_test("oracles/procedures: the report on timeline ${seed} agrees with the oracle" TIER default
     TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds ${seed})
 endforeach()
 rejoin_test("oracles/procedures: reports on thousands of timelines agree with it" TIER nightly
