@@ -33,6 +33,19 @@ template <class Range, class ToText = std::identity>
   return out;
 }
 
+// The result of `to_text` for each item.
+template <class Range, class ToText>
+[[nodiscard]] std::vector<std::string> texts_of(const Range& items, ToText to_text) {
+  std::vector<std::string> out;
+  for (const auto& item : items) out.emplace_back(std::invoke(to_text, item));
+  return out;
+}
+
+// The member `name` of each item.
+[[nodiscard]] std::vector<std::string> names_of(const auto& items) {
+  return texts_of(items, [](const auto& item) { return item.name; });
+}
+
 // `a, b and c`, or `a, b or c`.
 [[nodiscard]] std::string join_words(const std::vector<std::string>& items,
                                      std::string_view conjunction = "and");

@@ -203,9 +203,7 @@ std::string by_winners(const std::vector<Recommendation>& all) {
 }  // namespace advice
 
 std::string goal_sentence(const Goal& goal) {
-  std::vector<std::string> required;
-  required.reserve(goal.require.size());
-  for (const Requirement& each : goal.require) required.push_back(advice::requirement_words(each));
+  const std::vector<std::string> required = texts_of(goal.require, advice::requirement_words);
   return (goal.maximizes ? "Goal: maximize " : "Goal: minimize ") + metric_words(goal.minimize) +
          (required.empty() ? "" : ", with " + join_words(required)) + ".";
 }

@@ -4,6 +4,7 @@
 #include <range/v3/view/join.hpp>
 #include <range/v3/view/take.hpp>
 
+#include "model/text/listing.hpp"
 #include "reports/markup.hpp"
 #include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
@@ -127,8 +128,7 @@ std::string measurements_of(const std::vector<std::vector<RunRecord>>& files) {
   }
   if (tables.empty()) return {};
   const Table table = measured_table(tables);
-  std::vector<std::string> texts;
-  for (const Table::Column& column : table.columns) texts.push_back(column.title);
+  std::vector<std::string> texts = texts_of(table.columns, &Table::Column::title);
   std::string out =
       fmt::format("### Measurements: {} missed\n\n{}", misses, markdown_header(texts));
   for (const std::vector<Cell>& row : table.rows) {

@@ -84,8 +84,7 @@ std::vector<const BuiltinFile*> builtins_named(std::string_view name) {
 
 std::vector<const BuiltinFile*> builtins_like(std::string_view name, std::size_t most) {
   const std::string stem = path_stem(name.substr(name.find(':') + 1));
-  std::vector<std::string> stems;
-  for (const BuiltinFile& file : builtin_files()) stems.emplace_back(stem_of(file));
+  std::vector<std::string> stems = texts_of(builtin_files(), stem_of);
   std::vector<const BuiltinFile*> out;
   while (out.size() < most) {
     const std::string near = nearest_name(stem, stems);

@@ -111,8 +111,7 @@ bool ScheduleReader::is_custom(const Tree& workload) const {
   }
   const Tree* const mix = workload.find("mix");
   if (mix == nullptr || !has_own_checker_) return false;
-  std::vector<std::string> known;
-  for (const OperationKey& key : kMixKeys) known.emplace_back(key.name);
+  const std::vector<std::string> known = names_of(kMixKeys);
   return std::ranges::any_of(mix->entries, [&known](const Entry& each) {
     return !is_ignored(each.key) && find_named(kMixKeys, each.key) == nullptr &&
            nearest_name(each.key, known).empty();

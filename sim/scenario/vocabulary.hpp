@@ -16,6 +16,7 @@
 #include "model/nemesis.hpp"
 #include "model/params.hpp"
 #include "model/schedule.hpp"
+#include "model/text/listing.hpp"
 #include "model/value_problem.hpp"
 
 namespace rejoin::sim {
@@ -76,6 +77,5 @@ struct Vocabulary {
 // The plugin with that name (`-` and `_` alike), or null.
 [[nodiscard]] const Vocabulary::Plugin* find_plugin(const std::vector<Vocabulary::Plugin>& among,
                                                     std::string_view name);
-[[nodiscard]] std::vector<std::string> names_of(const std::vector<Vocabulary::Plugin>& plugins);
 
 }  // namespace rejoin::sim

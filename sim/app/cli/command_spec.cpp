@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/text/listing.hpp"
+
 namespace rejoin::app {
 
 void Completion::add(const Words& names, const std::string& prefix) {
@@ -84,11 +86,9 @@ std::vector<CommandSpec> listed_commands() {
 }
 
 std::string no_such_command(const std::string& name) {
-  Words names;
-  for (const CommandSpec& each : listed_commands()) names.emplace_back(each.name);
   return error_text(
       name.empty() ? "`rejoin` needs a command" : "`rejoin` has no command `" + name + "`",
-      hint_of(name, names, "commands"));
+      hint_of(name, names_of(listed_commands()), "commands"));
 }
 
 }  // namespace rejoin::app

@@ -257,8 +257,7 @@ Flags maelstrom_flags() {
 
 // A file that is given as well runs with this node instead of the built-in workload.
 void read_maelstrom(Args& args, Selection& selection) {
-  Words test_flags;
-  for (const Flag& flag : maelstrom_options::test_flags()) test_flags.push_back(flag.name);
+  const Words test_flags = names_of(maelstrom_options::test_flags());
   const std::string node = args.text("--maelstrom");
   if (node.empty()) {
     const std::string hint = "--maelstrom ./node --workload " + args.text("--workload");

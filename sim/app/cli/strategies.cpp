@@ -18,7 +18,7 @@ namespace {
 
 const std::vector<std::string>& known_names() {
   static const std::vector<std::string> all = [] {
-    std::vector<std::string> out = sim::names_of(vocabulary().mechanisms);
+    std::vector<std::string> out = names_of(vocabulary().mechanisms);
     for (const auto& preset : vocabulary().presets) out.push_back(preset.name);
     std::sort(out.begin(), out.end());
     return out;

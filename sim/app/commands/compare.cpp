@@ -5,6 +5,7 @@
 
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/strings.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "reports/html.hpp"
@@ -323,8 +324,7 @@ std::vector<Vary> read_vary(Args& args) {
 }
 
 Words read_metrics(Args& args) {
-  Words known;
-  for (const MetricSpec& spec : metric_specs()) known.emplace_back(spec.name);
+  const Words known = names_of(metric_specs());
   Words out;
   for (const std::string& name : args.list("--metrics")) {
     const auto found = std::ranges::find_if(

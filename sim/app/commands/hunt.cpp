@@ -295,11 +295,9 @@ ExitStatus execute(const HuntCommand& command) {
 }
 
 Flags declare_flags() {
-  Words bugs;
-  for (const MutantSpec& spec : mutants()) bugs.emplace_back(spec.name);
   return Flags{Flag{"--bug", "BUG", "Search only for this bug; see `rejoin list mutants`"}
                    .repeatable()
-                   .with_choices(bugs),
+                   .with_choices(names_of(mutants())),
                {"--runs", "N", "Stop after N seeds", "200"},
                Flag{"--seed-ranges", "N", "Search N separate ranges of seeds for each bug", "5"}
                    .with_alias("--stretches"),

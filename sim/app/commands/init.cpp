@@ -177,9 +177,7 @@ const std::vector<Language>& languages() {
 }
 
 std::vector<std::string> language_names() {
-  std::vector<std::string> out;
-  for (const Language& language : languages()) out.emplace_back(language.name);
-  return out;
+  return names_of(languages());
 }
 
 const Language* find_language(std::string_view name) {

@@ -503,9 +503,7 @@ ExitStatus list(const std::string& wanted, const std::string& name, bool is_verb
 }
 
 Flags declare_flags() {
-  Words names;
-  for (const ListKind& kind : list_kinds()) names.push_back(kind.name);
-  return {Flag{"KIND", "", join_words(names, "or")}.completed_by(
+  return {Flag{"KIND", "", join_words(names_of(list_kinds()), "or")}.completed_by(
               [](auto& line) { line.add(listed_kinds()); }),
           Flag{"NAME", "", "Show only this one"}.completed_by(
               [](auto& line) { line.add(listed_names(line.arguments.front())); }),

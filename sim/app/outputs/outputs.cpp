@@ -16,12 +16,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Words format_names(const FormatInfos& formats) {
-  Words out;
-  for (const FormatInfo& format : formats) out.emplace_back(format.name);
-  return out;
-}
-
 // `FORMAT`, `FORMAT=FILE`, or a file whose extension selects the format.
 std::optional<OutRequest> read_out_word(Args& args, const FormatInfos& formats,
                                         const std::string& word) {
@@ -36,7 +30,7 @@ std::optional<OutRequest> read_out_word(Args& args, const FormatInfos& formats,
     }
     return OutRequest{.format = *named, .file = has_file ? word.substr(equals + 1) : ""};
   }
-  const std::string hint = hint_of(name, format_names(formats), "formats");
+  const std::string hint = hint_of(name, names_of(formats), "formats");
   // A path may contain `=`: results/fuzz/x/sync=none/page.html.
   if (name.find_first_of(has_file ? "/" : "/.") == std::string::npos) {
     args.fail("--out: there is no format `" + name + "`", hint);
@@ -77,7 +71,7 @@ const OutRequest* OutRequests::find(std::string_view format) const {
 }
 
 Flags output_flags(const FormatInfos& formats, const std::string& place) {
-  const std::string help = "Also write a report: " + join_words(format_names(formats), "or") +
+  const std::string help = "Also write a report: " + join_words(names_of(formats), "or") +
                            ". A file name alone selects the format by its extension, as in --out "
                            "page.html. FORMAT=- writes to standard output. Without a file, the "
                            "report goes " +

@@ -12,12 +12,6 @@ const Vocabulary::Plugin* find_plugin(const std::vector<Vocabulary::Plugin>& amo
   return find_named(among, name);
 }
 
-std::vector<std::string> names_of(const std::vector<Vocabulary::Plugin>& plugins) {
-  std::vector<std::string> out;
-  for (const auto& plugin : plugins) out.push_back(plugin.name);
-  return out;
-}
-
 namespace {
 
 // Whether this program has written it: `found` is in what it saves, and its schedules have all
@@ -520,8 +514,7 @@ void ScheduleReader::check_compositions(const Tree& file) {
 }
 
 void ScheduleReader::check_sites() {
-  std::vector<std::string> known;
-  for (const TopologyOptions::Site& site : schedule_.topology.sites) known.push_back(site.name);
+  const std::vector<std::string> known = names_of(schedule_.topology.sites);
   for (const Use& use : sites_) {
     if (std::find(known.begin(), known.end(), use.name) != known.end()) continue;
     problems_.add(use.mark, "there is no site `" + use.name + "`",

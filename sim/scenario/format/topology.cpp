@@ -13,12 +13,6 @@ namespace {
 using Site = TopologyOptions::Site;
 using Link = TopologyOptions::Link;
 
-std::vector<std::string> names_of(const std::vector<Site>& sites) {
-  std::vector<std::string> out;
-  for (const Site& site : sites) out.push_back(site.name);
-  return out;
-}
-
 std::optional<std::size_t> index_of(const std::vector<Site>& sites, std::string_view name) {
   const auto at = std::ranges::find(sites, name, &Site::name);
   if (at == sites.end()) return std::nullopt;

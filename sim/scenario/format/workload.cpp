@@ -280,11 +280,9 @@ void ScheduleReader::read_mix(const Tree& mix, Workload& out) {
   for (const Entry& each : mix.entries) {
     if (is_ignored(each.key)) continue;
     if (!capabilities_of(schedule_).has_node_options && find_named(kMixKeys, each.key) == nullptr) {
-      std::vector<std::string> known;
-      for (const OperationKey& key : kMixKeys) known.emplace_back(key.name);
-      problems_.add(
-          each.mark, "unknown key `" + each.key + "` in `mix`",
-          known_hint(each.key, known) + "; for operations of your own, add `model: custom`");
+      problems_.add(each.mark, "unknown key `" + each.key + "` in `mix`",
+                    known_hint(each.key, names_of(kMixKeys)) +
+                        "; for operations of your own, add `model: custom`");
       whole = false;
       continue;
     }

@@ -45,12 +45,6 @@ const std::vector<Tolerance>& tolerances() {
   return all;
 }
 
-std::vector<std::string> tolerance_names() {
-  std::vector<std::string> out;
-  for (const Tolerance& each : tolerances()) out.emplace_back(each.name);
-  return out;
-}
-
 std::vector<std::string> tolerated_fault_names() {
   std::vector<std::string> out;
   Problems none;
@@ -95,11 +89,8 @@ void apply_change(Tree& all, const Entry& change, const Vocabulary& vocabulary,
       find_plugin(vocabulary.faults, other != nullptr ? other->text : change.key);
   if (plugin != nullptr && (plugin->fault_class == "member" || !plugin->traits.command.empty()))
     return all.entries.push_back(change);
-  std::vector<std::string> known;
-  known.reserve(all.entries.size());
-  for (const Entry& each : all.entries) known.push_back(each.key);
   problems.add(change.mark, "`" + change.key + "` is not among the faults of `tolerates`",
-               known_hint(change.key, known));
+               known_hint(change.key, texts_of(all.entries, &Entry::key)));
 }
 
 std::vector<Tree> targets_of(const NemesisFault& fault) {
@@ -121,7 +112,7 @@ Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary&
     const Tolerance* const row = find_named(tolerances(), name.text);
     if (row == nullptr) {
       problems.add(name.mark, "`tolerates` takes classes of fault, not " + found(name),
-                   known_hint(name.text, tolerance_names()));
+                   known_hint(name.text, names_of(tolerances())));
       continue;
     }
     Tree own = parse_yaml("tolerates", std::string(row->faults), problems).value_or(Tree());

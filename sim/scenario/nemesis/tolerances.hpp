@@ -15,7 +15,6 @@ struct Tolerance {
 };
 
 [[nodiscard]] const std::vector<Tolerance>& tolerances();
-[[nodiscard]] std::vector<std::string> tolerance_names();
 [[nodiscard]] std::vector<std::string> tolerated_fault_names();
 
 // The faults of these classes, with the changes that `faults` makes to them. It may be null.

@@ -282,9 +282,7 @@ Json expect(const Vocabulary& vocabulary, Types& types) {
 }
 
 Json thresholds(const Vocabulary& vocabulary, Types& types) {
-  std::vector<std::string> metrics;
-  for (const std::string& name : vocabulary.metrics) metrics.push_back(written_name(name));
-  types["metric"] = one_of(std::move(metrics));
+  types["metric"] = one_of(texts_of(vocabulary.metrics, written_name));
   types["statistic"] = one_of({"min", "p10", "median", "p90", "p99", "max"});
   return list_of(of_form(ScheduleReader::kThreshold, types));
 }
@@ -503,7 +501,7 @@ Json nemesis(const Vocabulary& vocabulary, Types& types) {
   Json drawn_faults = schema::map_of(std::move(faults));
   drawn_faults["additionalProperties"] = any_of({plain, renamed});
   types["drawn-faults"] = std::move(drawn_faults);
-  types["tolerances"] = one_or_list(one_of(tolerance_names()));
+  types["tolerances"] = one_or_list(one_of(names_of(tolerances())));
   types["presets"] = one_or_list(one_of(kNemesisPresets));
   types["mode"] = enum_type<Nemesis::Mode>();
   return any_of({types.at("presets"),
