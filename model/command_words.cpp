@@ -7,6 +7,7 @@
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "model/text/pattern.hpp"
+#include "model/text/strings.hpp"
 
 namespace rejoin {
 
@@ -15,10 +16,6 @@ namespace {
 
 using Filled = tl::expected<std::string, std::string>;
 constexpr std::size_t kNowhere = std::string_view::npos;
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 bool is_name(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) {

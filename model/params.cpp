@@ -10,6 +10,7 @@
 #include "model/check.hpp"
 #include "model/options.hpp"
 #include "model/text/lookalikes.hpp"
+#include "model/text/strings.hpp"
 
 namespace rejoin {
 
@@ -29,10 +30,6 @@ using Error = tl::unexpected<std::string>;
 
 Error wanted(std::string_view sentence) {
   return Error(std::string(sentence));
-}
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
 }
 
 // A decimal number `whole.fraction`, still in digits, so that it can be scaled exactly.

@@ -2,19 +2,17 @@
 
 #include <algorithm>
 
+#include "model/text/strings.hpp"
+
 namespace rejoin::reports {
 
 namespace {
 
 bool is_number(std::string_view text) {
   if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
-  constexpr std::string_view kDigits = "0123456789";
-  const std::size_t whole = std::min(text.find_first_not_of(kDigits), text.size());
-  if (whole == 0) return false;
-  text.remove_prefix(whole);
-  if (text.empty()) return true;
-  return text.front() == '.' && text.size() > 1 &&
-         text.find_first_not_of(kDigits, 1) == std::string_view::npos;
+  const std::size_t point = text.find('.');
+  return is_digits(text.substr(0, point)) &&
+         (point == text.npos || is_digits(text.substr(point + 1)));
 }
 
 // OWASP, "CSV Injection": what Excel, LibreOffice and Google Sheets begin a formula with; the last

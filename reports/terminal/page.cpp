@@ -8,6 +8,7 @@
 #include "model/check.hpp"
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
+#include "model/text/strings.hpp"
 
 namespace rejoin::reports {
 
@@ -122,11 +123,7 @@ std::string first_items(std::vector<std::string> items, std::size_t count) {
 std::vector<std::string> wrap(std::string_view text, std::size_t width) {
   std::vector<std::string> lines;
   std::string line;
-  std::size_t at = 0;
-  while (at < text.size()) {
-    const std::size_t space = std::min(text.find(' ', at), text.size());
-    const std::string_view word = text.substr(at, space - at);
-    at = space + 1;
+  for (const std::string& word : split_at(text, " ")) {
     if (word.empty()) continue;
     if (!line.empty() && display_width(line) + 1 + display_width(word) > width) {
       lines.push_back(std::move(line));

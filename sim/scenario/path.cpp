@@ -1,8 +1,8 @@
 #include "sim/scenario/path.hpp"
 
-#include <algorithm>
 #include <vector>
 #include "model/text/listing.hpp"
+#include "model/text/strings.hpp"
 
 namespace rejoin::sim {
 
@@ -14,10 +14,8 @@ std::string path_stem(std::string_view path) {
 
 std::string normal_path(std::string_view path) {
   const bool absolute = path.starts_with('/');
-  std::vector<std::string_view> kept;
-  for (std::string_view rest = path; !rest.empty();) {
-    const std::string_view name = rest.substr(0, rest.find('/'));
-    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+  std::vector<std::string> kept;
+  for (const std::string& name : split_at(path, "/")) {
     const bool up = name == "..";
     if (up && !kept.empty() && kept.back() != "..") {
       kept.pop_back();

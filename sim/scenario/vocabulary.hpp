@@ -77,5 +77,6 @@ struct Vocabulary {
 // The plugin with that name (`-` and `_` alike), or null.
 [[nodiscard]] const Vocabulary::Plugin* find_plugin(const std::vector<Vocabulary::Plugin>& among,
                                                     std::string_view name);
+using rejoin::names_of;
 
 }  // namespace rejoin::sim

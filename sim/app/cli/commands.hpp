@@ -45,6 +45,9 @@ struct Selection {
 [[nodiscard]] std::string hint_of(std::string_view name, const std::vector<std::string>& known,
                                   std::string_view kind);
 [[nodiscard]] std::string replaced(std::string text, std::string_view from, std::string_view to);
+// Replaces each name by its value, in order. A line that uses an empty value is left out.
+using TemplateValues = std::vector<std::pair<std::string_view, std::string>>;
+[[nodiscard]] std::string filled_template(std::string_view text, const TemplateValues& values);
 void print(std::string_view text);        // to standard output
 void print_error(std::string_view text);  // to standard error
 // Screen lines that print_error() has written.

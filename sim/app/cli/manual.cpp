@@ -1,6 +1,6 @@
-#include <cctype>
 #include <map>
 
+#include "reports/terminal/page.hpp"
 #include "sim/app/cli/help.hpp"
 
 namespace rejoin::app {
@@ -54,12 +54,10 @@ std::string flag_item(const Flag& flag) {
 // NAME and SYNOPSIS.
 std::string manual_head(const std::string& name, std::string_view summary,
                         const std::string& synopsis) {
-  std::string title = name;
-  for (char& c : title) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   // No justification and no hyphenation, so that commands stay as they are typed.
-  return ".TH " + roff(title) + " 1 \"\" \"rejoin " + std::string(kVersion) + "\"\n.ad l\n.nh\n" +
-         ".SH NAME\n" + roff(name) + " \\- " + roff(summary) + "\n.SH SYNOPSIS\n" + bold(synopsis) +
-         "\n.SH DESCRIPTION\n";
+  return ".TH " + roff(reports::upper_case(name)) + " 1 \"\" \"rejoin " + std::string(kVersion) +
+         "\"\n.ad l\n.nh\n" + ".SH NAME\n" + roff(name) + " \\- " + roff(summary) +
+         "\n.SH SYNOPSIS\n" + bold(synopsis) + "\n.SH DESCRIPTION\n";
 }
 
 // From EXAMPLES to the end. The program's own page has no name.

@@ -1,5 +1,6 @@
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 
@@ -34,6 +35,21 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
     text.replace(at, from.size(), to);
   }
   return text;
+}
+
+std::string filled_template(std::string_view text, const TemplateValues& values) {
+  std::string out;
+  while (!text.empty()) {
+    std::string line(text.substr(0, text.find('\n')));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    bool is_complete = true;
+    for (const auto& [name, value] : values) {
+      is_complete = is_complete && (!value.empty() || line.find(name) == std::string::npos);
+      line = replaced(std::move(line), name, value);
+    }
+    if (is_complete) out += line + '\n';
+  }
+  return out;
 }
 
 void print(std::string_view text) {

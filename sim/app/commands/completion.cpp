@@ -1,4 +1,5 @@
 // `rejoin completion`: the scripts that connect a shell to cli/completion.hpp.
+#include "model/text/listing.hpp"
 #include "sim/app/cli/args.hpp"
 
 namespace rejoin::app::completion_command {
@@ -124,13 +125,10 @@ Action read_flags(Args& args) {
   if (shell == "bash") return printing(std::string(kBash));
   if (shell == "zsh") return printing(std::string(kZsh));
   if (shell == "fish") return printing(std::string(kFish));
-  std::string how;
-  for (const CommandSpec::Example& example : Commands::find("completion")->examples) {
-    how += (how.empty() ? "rejoin " : "\n        rejoin ") + std::string(example.words);
-  }
+  const auto& examples = Commands::find("completion")->examples;
   args.fail(shell.empty() ? "`rejoin completion` needs the name of your shell"
                           : "there is no completion for the shell `" + shell + "`",
-            how);
+            "rejoin " + join(examples, "\n        rejoin ", &CommandSpec::Example::words));
   return {};
 }
 

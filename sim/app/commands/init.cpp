@@ -34,26 +34,13 @@ std::string program_of(const Language& language) {
 }
 
 std::string filled(std::string_view text, const Language& language) {
-  const std::vector<std::pair<std::string_view, std::string>> values = {
-      {"@CODE@", std::string(language.code)},
-      {"@SYSTEM@", std::string(language.system)},
-      {"@BUILD@", std::string(language.build)},
-      {"@BUILT@", std::string(language.built)},
-      {"@PACKAGES@", std::string(language.packages)},
-      {"@MANUAL@", std::string(language.manual)},
-      {"@PROGRAM@", program_of(language)}};
-  std::string out;
-  while (!text.empty()) {
-    std::string line(text.substr(0, text.find('\n') + 1));
-    text.remove_prefix(line.size());
-    bool is_empty = false;
-    for (const auto& [name, value] : values) {
-      is_empty = is_empty || (value.empty() && line.find(name) != std::string::npos);
-      line = replaced(std::move(line), name, value);
-    }
-    if (!is_empty) out += line;
-  }
-  return out;
+  return filled_template(text, {{"@CODE@", std::string(language.code)},
+                                {"@SYSTEM@", std::string(language.system)},
+                                {"@BUILD@", std::string(language.build)},
+                                {"@BUILT@", std::string(language.built)},
+                                {"@PACKAGES@", std::string(language.packages)},
+                                {"@MANUAL@", std::string(language.manual)},
+                                {"@PROGRAM@", program_of(language)}});
 }
 
 Files files_of(const Language& language) {

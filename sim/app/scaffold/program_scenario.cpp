@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "model/text/listing.hpp"
 
@@ -114,20 +113,6 @@ std::string requests_text(const ProgramLook& look) {
       likely);
 }
 
-std::string filled(const std::string& text, const std::map<std::string, std::string>& values) {
-  std::string out;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
-    bool is_complete = true;
-    for (const auto& [name, value] : values) {
-      is_complete = is_complete && (!value.empty() || line.find(name) == std::string::npos);
-      line = replaced(std::move(line), name, value);
-    }
-    if (is_complete) out += line + '\n';
-  }
-  return out;
-}
-
 // All that follows `cluster`.
 std::string test_text(const ProgramLook& look, bool is_eventual) {
   const bool deletes = !look.forms.remove.empty();
@@ -150,7 +135,7 @@ std::string test_text(const ProgramLook& look, bool is_eventual) {
   }
   const std::string reads = is_eventual ? "read: 10%, write: " : "read: 50%, write: ";
   const int changes = is_eventual ? 90 : 50;
-  return filled(
+  return filled_template(
       "timeline:\n" + steps + kNemesis + checks,
       {{"@START@", to_text(look.first_step)},
        {"@FROM@", to_text(look.first_step + 1s)},

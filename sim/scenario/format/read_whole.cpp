@@ -18,10 +18,8 @@ void ScheduleReader::check_operations() {
   if (conflict == nullptr) return;
   std::vector<OperationKind> taken = conflict->operations;
   if (taken.empty()) taken = {OperationKind::write, OperationKind::remove};
-  std::string names;
-  for (const OperationKind kind : taken) {
-    names += (names.empty() ? "`" : ", `") + std::string(to_name(kind)) + "`";
-  }
+  const std::string names =
+      join(taken, ", ", [](auto kind) { return "`" + std::string(to_name(kind)) + "`"; });
   for (const OperationUse& use : operations_) {
     if (std::find(taken.begin(), taken.end(), use.kind) != taken.end()) continue;
     problems_.add(use.mark, "`" + std::string(to_name(use.kind)) +
