@@ -368,13 +368,6 @@ std::optional<std::uint32_t> Topology::holder_of(std::uint32_t site) const {
   return holder == kNowhere ? std::nullopt : std::optional(holder);
 }
 
-bool Topology::knows_link(std::string_view name) const {
-  return impl_->find_link(name).has_value();
-}
-bool Topology::knows_site(std::string_view name) const {
-  return impl_->find_site(name).has_value();
-}
-
 std::vector<Address> Topology::hosts_of(std::string_view site) const {
   std::vector<Address> out;
   const auto top = impl_->find_site(site);

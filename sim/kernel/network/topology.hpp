@@ -77,8 +77,6 @@ class Topology {
   [[nodiscard]] std::optional<std::uint32_t> site_of(Address host) const;
   // The site that holds this one.
   [[nodiscard]] std::optional<std::uint32_t> holder_of(std::uint32_t site) const;
-  [[nodiscard]] bool knows_link(std::string_view name) const;
-  [[nodiscard]] bool knows_site(std::string_view name) const;
   // Everything below the site in the tree, ascending; empty when there is no such site.
   [[nodiscard]] std::vector<Address> hosts_of(std::string_view site) const;
 

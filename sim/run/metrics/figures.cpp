@@ -112,11 +112,4 @@ std::map<std::string, Figure> ClientFigures::finish(
   return out;
 }
 
-std::map<std::string, Figure> client_figures(const std::vector<Operation>& history,
-                                             const std::map<RequestId, MonotonicTime>& given_up,
-                                             MonotonicTime end) {
-  CostDetails unused;
-  return ClientFigures().finish(history, given_up, end, unused);
-}
-
 }  // namespace rejoin::sim

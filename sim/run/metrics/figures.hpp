@@ -20,21 +20,6 @@ namespace rejoin::sim {
 // An open operation is no outage before it has been open for so long.
 inline constexpr Duration kSlow = 1s;
 
-// By metric; none where there is nothing to tell of. `given_up`: when clients stopped to wait for
-// what was abandoned. Whatever is neither returned nor given up is open at `end`.
-//
-// - read_latency_p50_ns, _p99_ns, write_latency_p50_ns, _p99_ns: from invocation to answer, by
-//   nearest rank over the answered (refusals left out). A write is whatever changes a key.
-// - operations; failed_operations: refused or given up.
-// - operations_per_s: answered ones, from the first invocation until the last one ended; rounded to
-// the
-//   nearest; none when that is no time.
-// - unavailable_ns: time in which at least one operation had been open for more than kSlow or was
-//   going to fail, and the time between consecutive failures of one client in one step.
-[[nodiscard]] std::map<std::string, std::optional<std::int64_t>> client_figures(
-    const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
-    MonotonicTime end);
-
 class Latencies {
  public:
   void add(Duration took, bool has_failed);
@@ -48,7 +33,18 @@ class Latencies {
   std::size_t failed_ = 0;
 };
 
-// The same, of operations that are added one by one when they have ended.
+// Metrics of operations, which are added one by one when they have ended, or passed to `finish`.
+// By metric; none where there is nothing to tell of. `given_up`: when clients stopped to wait for
+// what was abandoned. Whatever is neither returned nor given up is open at `end`.
+//
+// - read_latency_p50_ns, _p99_ns, write_latency_p50_ns, _p99_ns: from invocation to answer, by
+//   nearest rank over the answered (refusals left out). A write is whatever changes a key.
+// - operations; failed_operations: refused or given up.
+// - operations_per_s: answered ones, from the first invocation until the last one ended; rounded to
+// the
+//   nearest; none when that is no time.
+// - unavailable_ns: time in which at least one operation had been open for more than kSlow or was
+//   going to fail, and the time between consecutive failures of one client in one step.
 class ClientFigures {
  public:
   // `until`: when it returned, was given up, or the run ended.

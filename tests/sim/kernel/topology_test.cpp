@@ -183,11 +183,11 @@ TEST_CASE("a host in no site is beside all of them but those cut off; a moved on
 
 TEST_CASE("names are known or not") {
   Topology topology(three_regions());
-  CHECK(topology.knows_link("atlantic"));
-  CHECK_FALSE(topology.knows_link("eu--us"));
+  CHECK(topology.link("atlantic").has_value());
+  CHECK_FALSE(topology.link("eu--us").has_value());
   CHECK_FALSE(topology.cut_link("eu--us"));
-  CHECK(topology.knows_site("us-b"));
-  CHECK_FALSE(topology.knows_site(""));
+  CHECK(topology.site("us-b").has_value());
+  CHECK_FALSE(topology.site("").has_value());
   CHECK_FALSE(topology.cut_site("pacific"));
   CHECK(topology.hosts_of("pacific").empty());
   CHECK(topology.hosts_of("us") == std::vector{Address{3}, Address{4}});

@@ -23,8 +23,12 @@ class History {
     out.result = result;
     return out;
   }
+  [[nodiscard]] auto figures() const {
+    CostDetails unused;
+    return ClientFigures().finish(list, given_up, at(100s), unused);
+  }
   [[nodiscard]] std::optional<std::int64_t> figure(const std::string& name) const {
-    return client_figures(list, given_up, at(100s)).at(name);
+    return figures().at(name);
   }
   std::vector<Operation> list;
   std::map<RequestId, MonotonicTime> given_up;
@@ -91,9 +95,9 @@ TEST_CASE("figures: the order of the history is none of them") {
     history.add(i % 2 == 0 ? OperationKind::read : OperationKind::write, i * 1s,
                 i * 1s + (i % 5) * 700ms, ResultKind::ok);
   }
-  const auto forward = client_figures(history.list, {}, at(100s));
+  const auto forward = history.figures();
   std::reverse(history.list.begin(), history.list.end());
-  CHECK(client_figures(history.list, {}, at(100s)) == forward);
+  CHECK(history.figures() == forward);
 }
 
 }  // namespace rejoin::sim::figures_test
