@@ -26,6 +26,11 @@ namespace rejoin {
   return !text.empty() && std::ranges::all_of(text, is_digit);
 }
 
+template <class Words = std::initializer_list<std::string_view>>
+[[nodiscard]] bool is_any_of(std::string_view word, const Words& words) {
+  return std::find(std::begin(words), std::end(words), word) != std::end(words);
+}
+
 [[nodiscard]] inline std::string ascii_lower(std::string_view text) {
   std::string out(text);
   for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;

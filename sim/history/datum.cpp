@@ -1,11 +1,11 @@
 #include "sim/history/datum.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <numeric>
 
 #include "model/text/excerpt.hpp"
+#include "model/text/strings.hpp"
 #include "sim/history/json.hpp"
 
 namespace rejoin::sim::history {
@@ -32,10 +32,7 @@ void Datum::release() noexcept {
 }
 
 Datum Datum::number(std::string_view digits) {
-  std::int64_t value = 0;
-  const char* const last = digits.data() + digits.size();
-  const auto [end, error] = std::from_chars(digits.data(), last, value);
-  if (error == std::errc{} && end == last) return integer(value);
+  if (const auto value = parse_number<std::int64_t>(digits)) return integer(*value);
   return {Kind::number, std::string(digits), {}};
 }
 

@@ -1,12 +1,12 @@
 #include "sim/invariants/answers.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <span>
 
 #include "model/text/listing.hpp"
+#include "model/text/strings.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -134,11 +134,7 @@ std::optional<Answer> belied(const Operation& read, const World& world) {
 }
 
 std::optional<std::int64_t> number_of(const Value& text) {
-  std::int64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [at, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc{} || at != end) return std::nullopt;
-  return number;
+  return parse_number<std::int64_t>(text);
 }
 
 }  // namespace rejoin::sim

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/system.hpp"
+#include "model/text/strings.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/workload_checker.hpp"
 #include "sim/run/expectations.hpp"
@@ -39,16 +40,12 @@ void warn_of_rebalancing(const Schedule& schedule, RunRecord& record) {
        "`cluster.rebalance: staged` prevents that"});
 }
 
-bool is_listed(const std::vector<std::string>& names, const std::string& name) {
-  return std::ranges::count(names, name) != 0;
-}
-
 // The same stale read of a key, or the loss of the write that the read missed.
 bool is_expected_elsewhere(const Violation& violation, const Schedule& schedule,
                            const RunRecord& record) {
   return std::ranges::any_of(record.violations, [&](const Violation& other) {
     const auto write = other.fields.find("write");
-    return is_listed(schedule.expect.violates, other.invariant) && other.key == violation.key &&
+    return is_any_of(other.invariant, schedule.expect.violates) && other.key == violation.key &&
            (other.fields.contains("read") ||
             (write != other.fields.end() && violation.fields.contains("missed") &&
              write->second == violation.fields.at("missed")));
@@ -63,13 +60,13 @@ const Excuse* late_excuse(const Violation& violation, const Schedule& schedule, 
   if (violation.is_final && !has_finished(end)) return &excuse::kRunCutShort;
   const InvariantSpec* const spec = Invariants::find(violation.invariant);
   if (spec == nullptr) return nullptr;
-  const bool is_expected = is_listed(schedule.expect.violates, violation.invariant);
+  const bool is_expected = is_any_of(violation.invariant, schedule.expect.violates);
   // Before any progress, nothing suggests that an expected violation would have gone away.
   if (violation.is_final && spec->liveness && !spec->traits.needs_no_recovery &&
       (end == End::recovering || (end == End::cut_short && !is_expected)))
     return &excuse::kStillRecovering;
   if (spec->traits.yields_to_expected && !is_expected &&
-      !is_listed(schedule.check, violation.invariant) &&
+      !is_any_of(violation.invariant, schedule.check) &&
       is_expected_elsewhere(violation, schedule, record))
     return &excuse::kExpectedElsewhere;
   return nullptr;

@@ -16,6 +16,7 @@
 
 #include "model/params.hpp"
 #include "model/text/printable.hpp"
+#include "model/text/strings.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/explore/tool.hpp"
 #include "sim/os/file.hpp"
@@ -41,10 +42,6 @@ std::optional<std::string> error_of(const tl::expected<std::string, std::string>
 
 Words split(const std::string& text, char separator) {
   return text | ranges::views::split(separator) | ranges::to<Words>;
-}
-
-bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
 }
 
 bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases) {
@@ -116,7 +113,7 @@ class Slurm final : public BatchEngine {
       explain(task);
       // A task on a dead node may stay COMPLETING for a long time.
       active =
-          active || !is_one_of(task.state, {"BOOT_FAIL", "CANCELLED", "COMPLETED", "COMPLETING",
+          active || !is_any_of(task.state, {"BOOT_FAIL", "CANCELLED", "COMPLETED", "COMPLETING",
                                             "DEADLINE", "FAILED", "NODE_FAIL", "OUT_OF_MEMORY",
                                             "PREEMPTED", "REVOKED", "TIMEOUT"});
     }
@@ -146,7 +143,7 @@ class Slurm final : public BatchEngine {
       report(task_ended(task.index, kind, why));
     };
     if (task.state == "PENDING") {
-      if (is_one_of(task.reason, {"", "None", "Priority", "Resources", "JobArrayTaskLimit"}))
+      if (is_any_of(task.reason, {"", "None", "Priority", "Resources", "JobArrayTaskLimit"}))
         return;
       report({.kind = task.reason, .text = "a Slurm job is pending: " + task.reason});
     } else if (task.state == "TIMEOUT" || task.reason == "TimeLimit") {
@@ -157,7 +154,7 @@ class Slurm final : public BatchEngine {
       ended("OUT_OF_MEMORY", fmt::format("exceeded the job's memory limit of {} (OUT_OF_MEMORY); "
                                          "raise it with --engine-arg=--mem=SIZE",
                                          task.memory_limit));
-    } else if (is_one_of(task.state,
+    } else if (is_any_of(task.state,
                          {"BOOT_FAIL", "CANCELLED", "DEADLINE", "NODE_FAIL", "PREEMPTED"})) {
       ended(task.state, "was terminated by Slurm (" + task.state + ")");
     }
@@ -332,9 +329,9 @@ class Kubernetes final : public BatchEngine {
     } else if (!pod_reason.empty()) {
       ended(pod_reason, "was terminated by Kubernetes (" + pod_reason +
                             "): " + text_at(pod, "/status/message"));
-    } else if (is_one_of(exit_reason, {"StartError", "ContainerCannotRun"})) {
+    } else if (is_any_of(exit_reason, {"StartError", "ContainerCannotRun"})) {
       ended(exit_reason, "could not start: " + state("terminated/message"));
-    } else if (!is_one_of(state("waiting/reason"), {"", "ContainerCreating", "PodInitializing"})) {
+    } else if (!is_any_of(state("waiting/reason"), {"", "ContainerCreating", "PodInitializing"})) {
       waits(state("waiting/reason"), state("waiting/message"));
     } else if (text_at(pod, "/status/conditions/0/reason") == "Unschedulable") {
       waits("Unschedulable", text_at(pod, "/status/conditions/0/message"));

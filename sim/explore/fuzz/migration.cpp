@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/text/phrase.hpp"
+#include "model/text/strings.hpp"
 #include "sim/explore/fuzz/old_program_failures.hpp"
 #include "sim/invariants/codes.hpp"
 
@@ -112,10 +113,6 @@ constexpr OldMessage kOldMessages[] = {
 constexpr std::string_view kUnchangedSignatures[] = {"crash", "hang", "judged-by",
                                                      "step-never-fired", "unbounded"};
 
-bool is_listed(std::span<const std::string_view> names, std::string_view name) {
-  return std::ranges::find(names, name) != names.end();
-}
-
 Diagnosis old_unmet(const std::string& says) {
   constexpr Phrase kOldUnmet[] = {
       {"step-never-fired", "step {cause} never fired{}"},
@@ -160,14 +157,14 @@ std::optional<Signature> migrated_signature(std::string_view slug, const std::st
   if (what == "unmet") return signature_of_unmet(old_unmet(says));
   if (what == "no-schedule") return Signature{.what = what, .role = {}, .shape = {}};
   std::string_view family = what;
-  if (is_listed(kOldStaleReads, what)) family = "*";
-  if (is_listed(kOldSessionOrders, what)) family = "+";
+  if (is_any_of(what, kOldStaleReads)) family = "*";
+  if (is_any_of(what, kOldSessionOrders)) family = "+";
   for (const OldMessage& old : kOldMessages) {
     if (old.invariant != family || !old.phrase.match(says)) continue;
     violation.code = old.phrase.code;
     return signature_of(violation);
   }
-  if (is_listed(kUnchangedSignatures, what)) return std::nullopt;
+  if (is_any_of(what, kUnchangedSignatures)) return std::nullopt;
   if (what == "programs-behave") {
     const std::size_t colon = says.find(": ");  // after the name of the node
     if (colon == std::string::npos) return std::nullopt;

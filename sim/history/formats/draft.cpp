@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/text/listing.hpp"
+#include "model/text/strings.hpp"
 
 namespace rejoin::sim::history::formats {
 
@@ -19,11 +20,7 @@ bool is_listed(std::string_view list, std::string_view name) {
 namespace {
 
 std::vector<std::string> listed_names(std::string_view list) {
-  std::vector<std::string> out;
-  for (std::size_t at = 1; at < list.size(); at += out.back().size() + 1) {
-    out.emplace_back(list.substr(at, list.find(' ', at) - at));
-  }
-  return out;
+  return split_at(trimmed(list), " ");
 }
 
 std::string suggestion(const std::string& nearest) {

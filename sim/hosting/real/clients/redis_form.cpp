@@ -97,10 +97,6 @@ class Scan {
   bool is_malformed_ = false;
 };
 
-bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
-}
-
 std::string shown(const Item& item) {
   if (item.is_nil()) return "nil";
   return item.type == '-' ? '-' + std::string(item.text) : item.type + excerpt(item.text);
