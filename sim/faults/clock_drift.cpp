@@ -6,9 +6,7 @@ namespace rejoin::sim::faults::clock_drift {
 namespace {
 
 Injection inject(FaultSite& site) {
-  ClockTrouble trouble;
-  trouble.wall_rate = site.params.get<Rate>("rate");
-  return trouble_clocks(site, trouble);
+  return trouble_clocks(site, {.wall_rate = site.params.get<Rate>("rate")});
 }
 
 std::string says(const Params& params) {

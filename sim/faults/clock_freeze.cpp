@@ -5,9 +5,7 @@ namespace rejoin::sim::faults::clock_freeze {
 namespace {
 
 Injection inject(FaultSite& site) {
-  ClockTrouble trouble;
-  trouble.wall_frozen = true;
-  return trouble_clocks(site, trouble);
+  return trouble_clocks(site, {.wall_frozen = true});
 }
 
 std::string says(const Params& params) {

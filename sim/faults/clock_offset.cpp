@@ -6,9 +6,7 @@ namespace rejoin::sim::faults::clock_offset {
 namespace {
 
 Injection inject(FaultSite& site) {
-  ClockTrouble trouble;
-  trouble.wall_offset = site.params.get<Duration>("by");
-  return trouble_clocks(site, trouble);
+  return trouble_clocks(site, {.wall_offset = site.params.get<Duration>("by")});
 }
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {

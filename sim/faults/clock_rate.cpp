@@ -8,9 +8,7 @@ namespace rejoin::sim::faults::clock_rate {
 namespace {
 
 Injection inject(FaultSite& site) {
-  ClockTrouble trouble;
-  trouble.monotonic_rate = site.params.get<Rate>("rate");
-  return trouble_clocks(site, trouble);
+  return trouble_clocks(site, {.monotonic_rate = site.params.get<Rate>("rate")});
 }
 
 std::string says(const Params& params) {

@@ -200,19 +200,11 @@ EffectId Network::begin_trouble(Trouble trouble) {
 }
 
 EffectId Network::impair(LinkSet links, const Impairment& impairment, std::uint64_t key) {
-  Trouble trouble;
-  trouble.key = key;
-  trouble.links = std::move(links);
-  trouble.what = impairment;
-  return begin_trouble(std::move(trouble));
+  return begin_trouble({.links = std::move(links), .key = key, .what = impairment});
 }
 
 EffectId Network::weather(LinkSet links, const WeatherOptions& weather, std::uint64_t key) {
-  Trouble trouble;
-  trouble.key = key;
-  trouble.links = std::move(links);
-  trouble.weather = weather;
-  return begin_trouble(std::move(trouble));
+  return begin_trouble({.links = std::move(links), .key = key, .weather = weather});
 }
 
 EffectId Network::cut_site_link(std::string_view name) {
