@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -34,6 +35,9 @@ struct Context {
   Holder me{};                    // without a node until this process has registered
   std::vector<NodeId> drained{};  // see Input
 
+  // The new primaries in this controller's proposal, until it has been applied.
+  std::set<NodeId> nominees{};
+
   // Sent at the end of the event, by receiver and purpose.
   std::map<std::pair<NodeId, Purpose>, std::vector<Position>> positions{};
   std::map<std::pair<NodeId, Purpose>, std::vector<Batch>> batches{};
@@ -54,7 +58,7 @@ struct Context {
           settings.acks == Acks::majority && find_holder(state.in_sync, node) != nullptr;
       if (is_assigned(node, p) ? state.last == node : votes) return true;
     }
-    return false;
+    return nominees.contains(node);
   }
   // Positions leave in the order of their purposes. An older one of the same event must not follow
   // the new one, because the primary would take it for the latest and send entries again.

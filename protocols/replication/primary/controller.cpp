@@ -41,6 +41,7 @@ void Controller::on_local(const LocalEvent& event) {
     if (leader->group != kClusterGroup) return;
     elected_ = leader->self ? std::optional(context_.env.now()) : std::nullopt;
     proposed_.reset();
+    context_.nominees.clear();
     is_all_due_ = true;
   } else if (const auto* changed = std::get_if<local::RegistersChanged>(&event)) {
     for (const std::uint64_t key : changed->keys) {
@@ -60,8 +61,9 @@ void Controller::on_tick() {
 }
 
 void Controller::flush() {
-  if (!elected_ || (!is_all_due_ && due_.empty() && registrations_.empty())) return;
-  if (proposed_ && context_.consensus.applied(kClusterGroup) < *proposed_) return;
+  if (!elected_ || (proposed_ && context_.consensus.applied(kClusterGroup) < *proposed_)) return;
+  context_.nominees.clear();
+  if (!is_all_due_ && due_.empty() && registrations_.empty()) return;
   const auto partitions = static_cast<std::uint32_t>(context_.map().partition_count());
   if (std::exchange(is_all_due_, false)) {
     for (std::uint32_t p = 0; p < partitions; ++p) due_.emplace(p);
@@ -97,7 +99,14 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
     return left && left->drains && cluster.find(each.node) == nullptr;
   };
   std::erase_if(before.eligible, has_left);
-  if (context_.settings.acks != Acks::majority) std::erase_if(before.in_sync, has_left);
+  if (context_.settings.acks != Acks::majority) {
+    std::erase_if(before.in_sync, has_left);
+    // A drained owner exits before it can lead if its removal is already in the log.
+    for (const NodeId node : context_.drained) {
+      if (context_.consensus.configuration(kClusterGroup).find(node) == nullptr)
+        std::erase(owners, node);
+    }
+  }
   const Situation situation{.settings = context_.settings,
                             .owners = owners,
                             .registered = context_.registered,
@@ -121,6 +130,7 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
                       partition,
                       safe});
   }
+  if (next.last != before.last) context_.nominees.insert(next.last);
   // A new version answers the primary, even if nothing else has changed.
   if (is_asked || next != known.state) out.writes[partition.value] = {known.version, encode(next)};
 }
