@@ -6,6 +6,7 @@
 #include <ranges>
 #include <set>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -94,7 +95,7 @@ struct LeftOut {
   [[nodiscard]] std::string says() const {
     std::string out;
     const auto count = [&out](std::uint64_t number, std::string_view what) {
-      if (number != 0) out += (out.empty() ? "" : ", ") + counted_of(number, what);
+      if (number != 0) append_item(out, counted_of(number, what));
     };
     count(direct_reads, "read of one node");
     count(merged, "operation on counters and sets");
@@ -148,16 +149,14 @@ class EdnWriter {
 
   // Those that returned before `until`, or then to `client`, which goes on.
   void answer_until(MonotonicTime until, ClientId client) {
-    std::vector<std::pair<MonotonicTime, std::size_t>> answers;
+    std::set<std::tuple<MonotonicTime, std::size_t, std::uint64_t>> answers;
     for (const auto& [process, at] : open_) {
       const Operation& operation = record_.history[at];
       if (!operation.returned || *operation.returned > until) continue;
       if (*operation.returned == until && operation.id.client != client) continue;
-      answers.emplace_back(*operation.returned, at);
+      answers.emplace(*operation.returned, at, process);
     }
-    std::stable_sort(answers.begin(), answers.end());
-    for (const auto& [time, at] : answers) {
-      const std::uint64_t process = processes_.at(at);
+    for (const auto& [time, at, process] : answers) {
       const std::string_view type = formats::jepsen_type(sim::history::op_of(record_.history[at]));
       line(time, process, type, at);
       if (type == "info") retired_.insert(process);  // its answer could not be decoded
@@ -181,7 +180,6 @@ class EdnWriter {
       retired_.insert(process);
     }
     open_[process] = at;
-    processes_[at] = process;
     line(operation.invoked, process, "invoke", at);
   }
 
@@ -231,8 +229,7 @@ class EdnWriter {
   std::uint64_t clients_ = 0;
   std::uint64_t index_ = 0;
   MonotonicTime last_{};
-  std::map<std::uint64_t, std::size_t> open_;       // by process, in record_.history
-  std::map<std::size_t, std::uint64_t> processes_;  // by operation
+  std::map<std::uint64_t, std::size_t> open_;  // by process, in record_.history
   std::set<std::uint64_t> retired_;
   std::string out_;
 };

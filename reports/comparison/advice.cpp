@@ -66,20 +66,12 @@ std::string by_ranges(const std::vector<Recommendation>& all) {
 }
 
 // Values by label, with the labels in the order in which they first appear.
-class Groups {
- public:
-  using Group = std::pair<std::string, std::vector<std::string>>;
-
-  void add(const std::string& label, std::string value) {
-    auto at = std::ranges::find(all_, label, &Group::first);
-    if (at == all_.end()) at = all_.insert(at, {label, {}});
-    at->second.push_back(std::move(value));
-  }
-  [[nodiscard]] const std::vector<Group>& all() const { return all_; }
-
- private:
-  std::vector<Group> all_;
-};
+using Group = std::pair<std::string, std::vector<std::string>>;
+void add_to_group(std::vector<Group>& groups, const std::string& label, std::string value) {
+  auto at = std::ranges::find(groups, label, &Group::first);
+  if (at == groups.end()) at = groups.insert(at, {label, {}});
+  at->second.push_back(std::move(value));
+}
 
 std::string condition_words(const Recommendation& condition) {
   return join(condition.values, "/");
@@ -188,9 +180,10 @@ std::string reversal_by_total(const ComparisonRecord& record, const Recommendati
 }
 
 std::string by_winners(const std::vector<Recommendation>& all) {
-  Groups groups;
-  for (const Recommendation& each : all) groups.add(winner_words(each), condition_words(each));
-  return join(groups.all(), "; ", [](const Groups::Group& each) {
+  std::vector<Group> groups;
+  for (const Recommendation& each : all)
+    add_to_group(groups, winner_words(each), condition_words(each));
+  return join(groups, "; ", [](const Group& each) {
     constexpr std::size_t kNamedMax = 3;  // so that one winner does not crowd out the others
     const auto& [winners, conditions] = each;
     return conditions.size() > kNamedMax
@@ -368,7 +361,7 @@ std::vector<std::string> loser_sentences(const ComparisonRecord& record) {
   std::vector<std::string> out;
   for (const Recommendation& condition : record.recommendations.conditions) {
     std::string reasons = advice::tie_words(record.goal, condition);
-    advice::Groups losers;
+    std::vector<advice::Group> losers;
     for (const RankedCandidate& each : condition.candidates) {
       const bool is_in_matrix = !each.incidents.empty() && each.rank == CandidateRank::disqualified;
       if (!each.defeat || is_in_matrix) continue;
@@ -378,9 +371,9 @@ std::vector<std::string> loser_sentences(const ComparisonRecord& record) {
         words = fmt::format(
             "{}{})", words.ends_with(')') ? words.substr(0, words.size() - 1) + "; " : words + " (",
             cause);
-      losers.add(words, each.name);
+      advice::add_to_group(losers, words, each.name);
     }
-    for (const auto& [reason, names] : losers.all())
+    for (const auto& [reason, names] : losers)
       append_item(reasons, (names.size() > 1 ? "each of " : "") + join_words(names) + " " + reason,
                   "; ");
     if (reasons.empty()) continue;

@@ -8,6 +8,7 @@
 #include "model/check.hpp"
 #include "model/params.hpp"
 #include "model/text/listing.hpp"
+#include "model/text/strings.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/shell_word.hpp"
 
@@ -24,11 +25,6 @@ constexpr std::string_view kOperatorCosts[] = {
     "steady_day_bytes", "outage_bytes",       "repair_cross_zone_bytes", "disk_read_bytes",
     "disk_bytes",       "redundant_after_ns", "repair_latency_p99_ns",   "retained_peak_bytes"};
 
-template <class List>
-bool holds(const List& list, std::string_view name) {
-  return std::find(std::begin(list), std::end(list), name) != std::end(list);
-}
-
 std::vector<std::string> worth_showing(const ComparisonRecord& record) {
   if (!record.metrics.empty()) return record.metrics;
   const std::set<std::string> known = metric_names(record);
@@ -36,14 +32,14 @@ std::vector<std::string> worth_showing(const ComparisonRecord& record) {
   std::erase_if(out, [&known](const std::string& name) { return !known.contains(name); });
   for (const std::string_view name : kOperatorCosts) {
     const bool is_wanted = record.goal.is_asked && known.contains(std::string(name));
-    if (is_wanted && !holds(out, name)) out.emplace_back(name);
+    if (is_wanted && !is_any_of(name, out)) out.emplace_back(name);
   }
   for (const std::string_view told : kTold) {
     const std::string name(told);
     const bool any = std::ranges::any_of(record.runs, [&name](const ComparedRun& run) {
       return metric_of(run, name).value_or(0) != 0;
     });
-    if (any && !holds(out, name)) out.push_back(name);
+    if (any && !is_any_of(name, out)) out.push_back(name);
   }
   return out;
 }
@@ -193,7 +189,7 @@ std::vector<std::string> main_metrics(const ComparisonRecord& record) {
   if (record.goal.is_asked) {
     std::vector<std::string> out = {record.goal.minimize};
     const auto add = [&out](const std::string& name) {
-      if (!holds(out, name)) out.push_back(name);
+      if (!is_any_of(name, out)) out.push_back(name);
     };
     for (const Requirement& each : record.goal.require) add(each.metric);
     if (compares_systems(record)) {
@@ -204,17 +200,16 @@ std::vector<std::string> main_metrics(const ComparisonRecord& record) {
     return out;
   }
   if (compares_systems(record)) return {std::begin(kServiceMetrics), std::end(kServiceMetrics)};
-  const auto varies = [&record](std::initializer_list<std::string_view> prefixes) {
-    return std::ranges::any_of(record.vary, [&](const VariedPath& each) {
-      return std::ranges::any_of(
-          prefixes, [&](auto prefix) { return normal_name(each.path).starts_with(prefix); });
+  const auto varies = [&record](std::string_view prefix) {
+    return std::ranges::any_of(record.vary, [prefix](const VariedPath& each) {
+      return normal_name(each.path).starts_with(prefix);
     });
   };
   // With one strategy, the question is about what is varied.
-  if (record.strategies.size() == 1 && varies({"membership.detector"})) {
+  if (record.strategies.size() == 1 && varies("membership.detector")) {
     return {"detection_first_ns", "detection_last_ns", "false_positives", "membership_bytes"};
   }
-  if (record.strategies.size() == 1 && varies({"cluster.placement"})) {
+  if (record.strategies.size() == 1 && varies("cluster.placement")) {
     return {"load_deviation_ppm", "load_excess_ppm", "partitions_moved", "repair_bytes"};
   }
   return {std::begin(kFrontMetrics), std::end(kFrontMetrics)};
@@ -295,7 +290,7 @@ const MetricSummary& Outcome::of(const std::string& metric) const {
 }
 
 bool Analysis::shows(const std::string& metric) const {
-  return holds(metrics, metric);
+  return is_any_of(metric, metrics);
 }
 
 MetricSummary summarise(const MetricValues& values, const MetricValues& reference,

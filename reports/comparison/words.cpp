@@ -163,11 +163,9 @@ std::vector<std::string> convergence_warnings(const Analysis& analysis) {
 }
 
 std::vector<std::string> skipped_thresholds(const Analysis& analysis) {
-  std::vector<std::string> out;
-  for (const std::string& idle : analysis.idle_thresholds) {
-    out.push_back("Threshold not checked: " + idle + " was not compared.");
-  }
-  return out;
+  return texts_of(analysis.idle_thresholds, [](const std::string& idle) {
+    return "Threshold not checked: " + idle + " was not compared.";
+  });
 }
 
 std::vector<std::string> baseline_gaps(const Analysis& analysis) {

@@ -249,8 +249,7 @@ Json violations_json(const RunRecord& record, const RunTransactions& index,
 // The strings that rows name, each once, as far as they fit: nearest to what matters first.
 class Strings {
  public:
-  Strings(const RunEvents& events, const std::vector<MonotonicTime>& marks, std::size_t bytes_max)
-      : all_(events.strings) {
+  Strings(const RunEvents& events, const std::vector<MonotonicTime>& marks, std::size_t bytes_max) {
     std::vector<std::pair<std::int64_t, std::uint32_t>> order;
     for (const auto& m : events.messages) order.emplace_back(distance_to(marks, m.sent), m.text);
     for (const auto& f : events.facts) order.emplace_back(distance_to(marks, f.at), f.text);
@@ -259,9 +258,9 @@ class Strings {
     std::size_t bytes = 0;
     for (const auto& [distance, text] : order) {
       if (bytes > bytes_max || number_.contains(text)) continue;
-      bytes += all_[text].size();
+      bytes += events.strings[text].size();
       number_.emplace(text, list_.size());
-      list_.push_back(all_[text]);
+      list_.push_back(events.strings[text]);
     }
   }
 
@@ -272,7 +271,6 @@ class Strings {
   [[nodiscard]] const Json& list() const { return list_; }
 
  private:
-  const std::vector<std::string>& all_;
   std::map<std::uint32_t, std::size_t> number_;
   Json list_ = Json::array();
 };

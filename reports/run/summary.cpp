@@ -13,6 +13,7 @@
 #include "reports/run/sections.hpp"
 #include "reports/run/transactions.hpp"
 #include "reports/scope.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
@@ -126,10 +127,7 @@ std::string add_causes(Screen& screen, const std::vector<RunRecord>& trials,
 
 // The settings of a Maelstrom run, and the measurements that Maelstrom reports.
 void add_maelstrom_lines(Screen& screen, const RunRecord& record) {
-  const auto metric = [&record](const std::string& name) {
-    const auto found = record.metrics.find(name);
-    return found == record.metrics.end() ? std::nullopt : found->second;
-  };
+  const auto metric = [&record](const std::string& name) { return metric_value(record, name); };
   const auto servers = metric("server_messages");
   if (!servers) return;
   screen.add(record.about.substr(0, record.about.find('\n')), {});

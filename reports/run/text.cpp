@@ -180,22 +180,18 @@ void put_cost(Page& page, const RunRecord& record) {
   put_traffic(page, record);
   if (record.system.empty()) page.paragraph(repair_summary(record), 2);
   Table table;
-  std::vector<Cell> cells;
+  constexpr std::size_t kColumns = kMetricsPerRow * 2;
   for (const auto& [name, value] : record.metrics) {
     if (is_traffic(name)) continue;
-    cells.push_back({name, Paint::dim});
-    cells.push_back({metric_text(name, value)});
+    if (table.rows.empty() || table.rows.back().size() == kColumns) table.rows.emplace_back();
+    table.rows.back().push_back({name, Paint::dim});
+    table.rows.back().push_back({metric_text(name, value)});
   }
-  if (cells.empty()) return;
+  if (table.rows.empty()) return;
+  table.rows.back().resize(kColumns);
   page.section("Metrics");
-  constexpr std::size_t kColumns = kMetricsPerRow * 2;
   for (std::size_t c = 0; c < kColumns; ++c) {
     table.columns.push_back({"", c % 2 == 0 ? Align::left : Align::right});
-  }
-  cells.resize((cells.size() + kColumns - 1) / kColumns * kColumns);
-  for (std::size_t i = 0; i < cells.size(); i += kColumns) {
-    const auto first = cells.begin() + static_cast<std::ptrdiff_t>(i);
-    table.rows.emplace_back(first, first + kColumns);
   }
   page.table(table);
 }
