@@ -15,6 +15,7 @@
 #include <sstream>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "model/text/strings.hpp"
 #include "reports/shell_word.hpp"
@@ -464,9 +465,7 @@ tl::expected<std::string, std::string> BatchEngine::call(const std::vector<std::
 }
 
 std::vector<std::string> engine_names() {
-  std::vector<std::string> out;
-  for (const engines::Known& each : engines::kKnown) out.emplace_back(each.name);
-  return out;
+  return names_of(engines::kKnown);
 }
 
 engines::Opened open_engine(const EngineOptions& options) {

@@ -43,7 +43,6 @@ class ChunkMaster {
     }
     end_jobs();
     collect();
-    tell();
     // What lies behind a gap was run, too.
     for (; next_ < slots_.size() && wanted_; ++next_) {
       if (slots_[next_].merged) tell_of(next_);
@@ -115,7 +114,7 @@ class ChunkMaster {
     }
     collect();
     for (const ChunkBatch& batch : ended) retire(batch);
-    tell();
+    for (; next_ < slots_.size() && slots_[next_].merged && wanted_; ++next_) tell_of(next_);
     while (batches_.size() < engine_.limits().jobs && !queue_full_ && goes_on() && may_submit()) {
       if (!submit_next()) break;
     }
@@ -178,11 +177,8 @@ class ChunkMaster {
   void end_jobs() {
     if (retry_ && !retry_->job.empty()) batches_.push_back({.name = retry_->job, .chunks = {}});
     for (const ChunkBatch& batch : std::exchange(batches_, {})) {
-      if (const auto problem = engine_.remove(batch.name)) {
+      if (const auto problem = cancel(batch.name))
         plan_.note("job " + batch.name + " may still be running: " + *problem);
-      } else {
-        ledger_.end_batch(batch.name, 0);
-      }
     }
   }
 
@@ -242,7 +238,7 @@ class ChunkMaster {
     return true;
   }
 
-  // For a job whose submission has failed: the engine may have accepted it and lost the answer.
+  // Also for a job whose submission failed: the engine may have accepted it and lost the answer.
   // After an error the job stays in the ledger.
   std::optional<std::string> cancel(const std::string& job) {
     auto problem = engine_.remove(job);
@@ -364,10 +360,6 @@ class ChunkMaster {
     } else {
       fail(text, true);
     }
-  }
-
-  void tell() {
-    for (; next_ < slots_.size() && slots_[next_].merged && wanted_; ++next_) tell_of(next_);
   }
 
   void tell_of(std::uint64_t number) {

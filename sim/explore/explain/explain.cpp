@@ -331,9 +331,8 @@ tl::expected<Explanation, NotExplained> explain_failure(const Schedule& schedule
     if (!lab.repeats()) return tl::unexpected(NotExplained{Why::replays_differ});
     explaining::Inquiry(schedule, options, lab, out).hold(*out.failure);
   } else if (!options.failure.empty() && !lab.stopped()) {
-    NotExplained error{Why::no_such_failure, options.failure};
-    for (const Explanation::Failure& each : out.failures) error.known.push_back(each.name);
-    return tl::unexpected(error);
+    return tl::unexpected(
+        NotExplained{Why::no_such_failure, options.failure, names_of(out.failures)});
   }
   if (lab.has_no_process()) return tl::unexpected(NotExplained{Why::no_process});
   out.runs = lab.runs();

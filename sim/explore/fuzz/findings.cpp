@@ -66,10 +66,7 @@ std::string dumped(const Json& json) {
 
 // What `found:` has below that key, as failure_file writes it.
 std::optional<std::string> found_value(const std::string& yaml, const std::string& key) {
-  constexpr std::string_view kSection = "found:\n";
-  std::size_t section = yaml.starts_with(kSection) ? 0 : yaml.find("\n" + std::string(kSection));
-  if (section == std::string::npos) return std::nullopt;
-  section = yaml.find("found:\n", section) + kSection.size() - 1;
+  const std::size_t section = yaml.starts_with("found:\n") ? 0 : yaml.find("\nfound:\n");
   const std::string line = "\n  " + key + ": ";
   const std::size_t at = yaml.find(line, section);
   if (at == std::string::npos) return std::nullopt;

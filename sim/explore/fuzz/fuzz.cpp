@@ -90,7 +90,10 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   void on_begin(std::uint64_t seed) override { journal_.begin(options_.file, seed); }
 
   bool on_trial(const Trial& trial) override {
-    take(trial);
+    journal_.end(options_.file, trial);
+    tally_.add(trial);
+    if (options_.on_trial) options_.on_trial(trial);
+    if (!trial.findings().empty()) take_failures();
     last_result_ = Clock::now();
     // A setup that fails in each of the first seeds is unlikely to work in later ones.
     constexpr std::uint64_t kSetupAttempts = 5;
@@ -266,13 +269,6 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     tally_.add_failures(trial);
     take_failures();
     return true;
-  }
-
-  void take(const Trial& trial) {
-    journal_.end(options_.file, trial);
-    tally_.add(trial);
-    if (options_.on_trial) options_.on_trial(trial);
-    if (!trial.findings().empty()) take_failures();
   }
 
   void take(const SeedChunk& chunk) {

@@ -1,6 +1,7 @@
 // Plainer schedules: each candidate says one thing more simply.
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -132,24 +133,19 @@ class Plainer {
 
   // Steps in the order in which they begin: those that follow another one stay behind it.
   void order() {
-    struct Block {
-      MonotonicTime begin{};
-      std::vector<Step> steps;
-    };
-    std::vector<Block> blocks;
+    std::map<MonotonicTime, std::vector<Step>> blocks;
+    MonotonicTime begin{};
+    bool is_sorted = true;
     for (const Step& step : schedule_.timeline) {
-      const auto* at = std::get_if<trigger::At>(&step.trigger);
-      if (at != nullptr || blocks.empty()) blocks.emplace_back();
-      if (at != nullptr) blocks.back().begin = at->time;
-      blocks.back().steps.push_back(step);
+      if (const auto* at = std::get_if<trigger::At>(&step.trigger)) begin = at->time;
+      blocks[begin].push_back(step);
+      is_sorted = is_sorted && begin == blocks.rbegin()->first;
     }
-    const auto is_earlier = [](const Block& a, const Block& b) { return a.begin < b.begin; };
-    if (std::is_sorted(blocks.begin(), blocks.end(), is_earlier)) return;
-    std::stable_sort(blocks.begin(), blocks.end(), is_earlier);
+    if (is_sorted) return;
     offer([&](Schedule& candidate) {
       candidate.timeline.clear();
-      for (const Block& block : blocks) {
-        candidate.timeline.insert(candidate.timeline.end(), block.steps.begin(), block.steps.end());
+      for (const auto& [time, steps] : blocks) {
+        candidate.timeline.insert(candidate.timeline.end(), steps.begin(), steps.end());
       }
     });
   }

@@ -404,14 +404,12 @@ std::string to_text(const ScheduleSize& size) {
 ScheduleSize size_of(const Schedule& schedule) {
   std::vector<Key> keys = keys_of(schedule);
   std::set<Key> named(keys.begin(), keys.end());
-  std::size_t faults = 0;
   for (const Step& step : schedule.timeline) {
     const action::Workload* workload = workload_of(step);
     if (workload != nullptr) named.insert(workload->keys.begin(), workload->keys.end());
-    faults += std::holds_alternative<action::Inject>(step.action) ? 1U : 0U;
   }
   return {.steps = schedule.timeline.size(),
-          .faults = faults,
+          .faults = fault_count(schedule),
           .nodes = schedule.cluster.nodes,
           .keys = named.size(),
           .operations = operation_count(schedule)};

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "model/text/strings.hpp"
 #include "sim/explore/budget.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/drawn_settings.hpp"
@@ -89,8 +90,7 @@ class Ground {
   static std::map<const Field*, Duration> longest(const Schedule& schedule) {
     std::map<const Field*, Duration> out;
     for (const Field& field : fields()) {
-      constexpr std::string_view kApart[] = {"", "limits", "tombstones"};
-      if (std::ranges::find(kApart, field.section) != std::end(kApart)) continue;
+      if (is_any_of(field.section, {"", "limits", "tombstones"})) continue;
       const ParamValue value = field.get(schedule, field);
       if (const auto* const range = std::get_if<DurationRange>(&value)) out[&field] = range->max;
       if (const auto* const duration = std::get_if<Duration>(&value)) out[&field] = *duration;
@@ -197,8 +197,7 @@ class Shrinker {
     if (options_.features != nullptr) ground_.keep_only(check_name(signature_));
     bool stable = true;
     while (stable && !minimal && !is_over()) {
-      bool changed = false;
-      for (const Removal& removal : removals()) changed = remove(removal) || changed;
+      bool changed = remove_all();
       changed = simplify() || changed;
       changed = changed || relabel(original);
       minimal = !changed && !is_over();
@@ -235,9 +234,7 @@ class Shrinker {
       }
     }
     // With a margin, a step that only adjusted the timing may no longer be needed.
-    for (bool changed = !is_confirmed(); std::exchange(changed, false);) {
-      for (const Removal& removal : removals()) changed = remove(removal) || changed;
-    }
+    for (bool changed = !is_confirmed(); changed;) changed = remove_all();
     if (std::optional<Trial> trial = shows_twice(schedule_))
       confirmed_ = {schedule_, *std::move(trial)};
     schedule_ = confirmed_->schedule;
@@ -248,8 +245,7 @@ class Shrinker {
     std::uint64_t count = 0;
     for (std::uint64_t n = 0; n < kOtherSeeds && count < enough && !is_over(); ++n, ++runs_) {
       ++candidate.seed;
-      const auto answer = ask(workers_, task_of_candidate(bounded(candidate)));
-      if (!answer || !trial_of(candidate.seed, *answer).shows(signature_)) ++count;
+      if (!shows_once(candidate)) ++count;
     }
     return count;
   }
@@ -259,11 +255,12 @@ class Shrinker {
   // and no other change.
   void shrink_frugally() {
     const Trial& trial = confirmed_->trial;
-    if (!focus() && trial.first_violation) {
+    const bool is_focused = focus();
+    if (!is_focused && trial.first_violation) {
       take_if_it_shows(cut_after(schedule_, trial.began, *trial.first_violation));
     }
     is_frugal_ = true;
-    if (size_of(schedule_).operations > kFewOperations && is_focused_)
+    if (size_of(schedule_).operations > kFewOperations && is_focused)
       remove(removal_of_operations());
     remove(removal_of_faults());
     remove(removals().front());
@@ -282,8 +279,7 @@ class Shrinker {
           if (is_over()) return false;
           if ((size_of(guess).operations <= kFewOperations) != is_small) continue;
           guess.seed += n;
-          is_focused_ = take_if_it_shows(std::move(guess));
-          if (is_focused_) return true;
+          if (take_if_it_shows(std::move(guess))) return true;
         }
       }
     }
@@ -360,8 +356,8 @@ class Shrinker {
     const Trial trial = trial_of(schedule.seed, *answer);
     return is_unknown(signature_) ? !trial.findings().empty() : trial.failed();
   }
-  [[nodiscard]] bool shows_without_faults(const Schedule& schedule) {
-    const auto answer = ask(workers_, task_of_candidate(bounded(without_faults(schedule))));
+  [[nodiscard]] bool shows_once(const Schedule& schedule) {
+    const auto answer = ask(workers_, task_of_candidate(bounded(schedule)));
     return answer && trial_of(schedule.seed, *answer).shows(signature_);
   }
   // Of a candidate that shows it. Other settings that make it fail where nothing happens are to
@@ -371,7 +367,7 @@ class Shrinker {
     if (std::ranges::none_of(schedule_.timeline, is_fault)) return true;
     // With a short limit, even the start of the cluster leaves a shortened timeline undecided.
     if (!is_unknown(signature_) && is_same_world(candidate, schedule_)) return true;
-    return shows_without_faults(schedule_) || !shows_without_faults(candidate);
+    return shows_once(without_faults(schedule_)) || !shows_once(without_faults(candidate));
   }
 
   [[nodiscard]] bool is_out_of_time() const {
@@ -389,16 +385,21 @@ class Shrinker {
     return runs_ >= options_.runs_max || workers_.failed() || (options_.stop && options_.stop());
   }
 
+  bool remove_all() {
+    bool changed = false;
+    for (const Removal& removal : removals()) changed = remove(removal) || changed;
+    return changed;
+  }
+
   // Chunks of half the list, then of a quarter, and so on; the whole list first.
   bool remove(const Removal& removal) {
     bool changed = false;
     for (std::size_t chunk = removal.size(schedule_); chunk > 0 && !is_over();) {
       const bool removed = remove_chunks(removal, chunk);
       changed = changed || removed;
-      const std::size_t size = removal.size(schedule_);
       // Once more with single elements, until none can go.
       if (chunk == 1 && !removed) break;
-      chunk = chunk == 1 ? std::min<std::size_t>(size, 1) : std::min(chunk / 2, size);
+      chunk = std::min(chunk == 1 ? 1 : chunk / 2, removal.size(schedule_));
     }
     return changed;
   }
@@ -425,10 +426,8 @@ class Shrinker {
       }
       if (candidates.empty()) return changed;
       const std::optional<std::size_t> taken = take_first(candidates);
-      end = taken ? begins[*taken] : begins.back();
-      if (!taken) continue;
-      changed = true;
-      end = std::min(end, removal.size(schedule_));
+      end = taken ? std::min(begins[*taken], removal.size(schedule_)) : begins.back();
+      changed = changed || taken.has_value();
     }
     return changed;
   }
@@ -543,7 +542,6 @@ class Shrinker {
   // The playground has no clock, and needs none without a limit.
   const Clock::time_point began_ =
       options_.time_max || default_budget(schedule_) ? Clock::now() : Clock::time_point();
-  bool is_focused_ = false;
   bool is_frugal_ = false;
   bool is_inexact_ = false;  // runs of one schedule can differ
 };
