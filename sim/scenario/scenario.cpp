@@ -198,12 +198,6 @@ Schedule read_schedule(const Scenario::Impl& impl, const Variation& variation,
   return reader.read(tree);
 }
 
-std::vector<Threshold> read_thresholds(const Scenario::Impl& impl, Problems& problems) {
-  const Tree* const list = impl.tree.find("thresholds");
-  if (list == nullptr) return {};
-  return ScheduleReader(impl.vocabulary, problems).read_thresholds(*list);
-}
-
 // Every alternative of every pick, so that no seed finds an error that another did not.
 void check_all(Scenario::Impl& impl, Problems& problems) {
   std::set<std::string> notes;
@@ -405,13 +399,13 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   if (tree->find("incidents") != nullptr && tree->find("timeline") == nullptr)
     tree->set("timeline", make_list({}, tree->mark));
 
-  Tree unchanged;
+  std::string story;
   if (!overrides.empty()) {
     Problems replaced;  // the overrides may remove their cause
-    unchanged = *tree;
+    Tree unchanged = *tree;
     (void)expand_presets(unchanged, vocabulary, replaced);
+    story = story_of(std::move(unchanged));
   }
-  const std::string story = overrides.empty() ? "" : story_of(unchanged);
   const Tree* const own_sync = tree->find("sync");
   const Tree sync = own_sync == nullptr ? make_list({}) : *own_sync;
   auto impl = std::make_shared<Scenario::Impl>();
@@ -432,7 +426,8 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
 
   impl->notes = std::move(notes);
   check_all(*impl, problems);
-  impl->thresholds = read_thresholds(*impl, problems);
+  if (const Tree* const list = impl->tree.find("thresholds"))
+    impl->thresholds = ScheduleReader(impl->vocabulary, problems).read_thresholds(*list);
   impl->question = ScheduleReader(vocabulary, problems).read_question(impl->tree);
   if (!problems.empty()) return tl::unexpected(problems.take());
   // Checked above: both are whole numbers.

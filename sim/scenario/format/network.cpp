@@ -129,11 +129,10 @@ void ScheduleReader::read_link(const Tree& item) {
     problems_.add(item.find("between")->mark, "`between` cannot be combined with `from` or `to`",
                   "`between` covers both directions; `from` and `to` cover one");
   }
-  NetworkOptions::Link back = link;
-  std::swap(back.from, back.to);
-  const bool is_turned = !(back == link);
+  schedule_.network.links.push_back(link);
+  if (!both_ways || link.from == link.to) return;
+  std::swap(link.from, link.to);
   schedule_.network.links.push_back(std::move(link));
-  if (both_ways && is_turned) schedule_.network.links.push_back(std::move(back));
 }
 
 // `node-1`, `client-1`, `zone(eu)`.

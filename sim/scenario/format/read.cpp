@@ -194,12 +194,11 @@ Schedule ScheduleReader::read(const Tree& file) {
   }
   schedule_ = profile_defaults(schedule_.profile);
   if (file.find("preload") != nullptr) schedule_.node.partitioning.founded_with_map = true;
-  if (const Tree* const cluster = file.find("cluster")) read_section(*cluster, "cluster", kCluster);
-  if (const Tree* const cluster = file.find("cluster");
-      cluster != nullptr && cluster->find("capacity") != nullptr) {
-    read_capacities(*cluster->find("capacity"));
+  if (const Tree* const cluster = file.find("cluster")) {
+    read_section(*cluster, "cluster", kCluster);
+    if (const Tree* const capacity = cluster->find("capacity")) read_capacities(*capacity);
+    read_systems(*cluster);
   }
-  if (const Tree* const cluster = file.find("cluster")) read_systems(*cluster);
   if (const Tree* const preload = file.find("preload")) read_preload(*preload);
   read_section(file, "", kFile);
   if (const Tree* const membership = file.find("membership")) follow_detector(*membership);
@@ -409,7 +408,9 @@ void ScheduleReader::read_expected(const Entry& entry, Expectation& out) {
 void ScheduleReader::read_metrics(const Tree& metrics) {
   if (!want_map(metrics, "metrics")) return;
   for (const Entry& metric : metrics.entries) {
-    if (!is_ignored(metric.key)) read_metric(metric);
+    if (is_ignored(metric.key)) continue;
+    const std::optional<std::string> known = known_metric(metric.mark, metric.key);
+    if (known) schedule_.expect.metrics.insert_or_assign(*known, read_bound(metric));
   }
 }
 
@@ -432,11 +433,6 @@ std::optional<std::int64_t> ScheduleReader::read_figure(const Tree& value, std::
   }
   if (!out) wrong(value, name, "a whole number, a duration or a size");
   return out;
-}
-
-void ScheduleReader::read_metric(const Entry& entry) {
-  const std::optional<std::string> known = known_metric(entry.mark, entry.key);
-  if (known) schedule_.expect.metrics.insert_or_assign(*known, read_bound(entry));
 }
 
 MetricBound ScheduleReader::read_bound(const Entry& entry) {

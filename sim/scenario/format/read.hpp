@@ -180,7 +180,6 @@ class ScheduleReader {
   void read_check(const Tree& list);
   [[nodiscard]] std::vector<std::string> read_invariants(const Tree& list, std::string_view key);
   void read_expect(const Tree& expect);
-  void read_metric(const Entry& entry);
   // As the vocabulary has it; none was complained about.
   [[nodiscard]] std::optional<std::string> known_metric(const Mark& mark, const std::string& name);
   // A count, a duration or a size.

@@ -162,8 +162,7 @@ bool is_odd(std::string_view key) {
 // In a list, YAML reads `key-1..key-1,000` as the range `key-1..key-1` and the key `000`.
 std::set<std::string> notes_on_thousands(const std::vector<Tree>& items) {
   const auto is_group = [](const Tree& item) {
-    return !item.quoted && item.text.size() == 3 &&
-           item.text.find_first_not_of("0123456789") == std::string::npos;
+    return !item.quoted && item.text.size() == 3 && is_digits(item.text);
   };
   std::set<std::string> out;
   for (std::size_t at = 0; at + 1 < items.size(); ++at) {

@@ -53,24 +53,14 @@ Tree with_node_ranges(Tree value, ParamType type) {
 std::optional<ParamText> as_param_text(const Tree& tree) {
   if (tree.is_scalar()) return ParamText{tree.text};
   if (!tree.is_list()) return std::nullopt;
-  const bool nested = !tree.items.empty() && tree.items[0].is_list();
-  std::vector<std::string> flat;
+  const auto is_flat = [](const Tree& list) {
+    return list.is_list() && std::ranges::all_of(list.items, &Tree::is_scalar);
+  };
+  if (is_flat(tree)) return ParamText{texts_of(tree.items, &Tree::text)};
+  if (!std::ranges::all_of(tree.items, is_flat)) return std::nullopt;
   std::vector<std::vector<std::string>> sets;
-  for (const Tree& item : tree.items) {
-    if (item.is_list() != nested) return std::nullopt;
-    if (!nested) {
-      if (!item.is_scalar()) return std::nullopt;
-      flat.push_back(item.text);
-      continue;
-    }
-    auto& set = sets.emplace_back();
-    for (const Tree& inner : item.items) {
-      if (!inner.is_scalar()) return std::nullopt;
-      set.push_back(inner.text);
-    }
-  }
-  if (nested) return ParamText{std::move(sets)};
-  return ParamText{std::move(flat)};
+  for (const Tree& set : tree.items) sets.push_back(texts_of(set.items, &Tree::text));
+  return ParamText{std::move(sets)};
 }
 
 namespace {
@@ -237,14 +227,12 @@ std::optional<ParamValue> ScheduleReader::read_value(const Tree& given, const Pa
   if (const Tree* const twice = in_two_sets(value, spec)) {
     problems_.add(twice->mark, "`" + twice->text + "` is in two sets of `" +
                                    written_name(spec.name) + "`: a host can be in only one");
-    return std::nullopt;
-  }
-  if (const Tree* const item = no_host(value, spec.type)) {
+  } else if (const Tree* const item = no_host(value, spec.type)) {
     const ParamSpec hosts{spec.name, ParamType::hosts, {}, {}, {}, {}};
     wrong(*item, spec.name, parse_selector(item->text).error(), hint_for(*item, hosts));
-    return std::nullopt;
+  } else {
+    wrong(value, spec.name, read ? "one value" : read.error(), hint_for(value, spec));
   }
-  wrong(value, spec.name, read ? "one value" : read.error(), hint_for(value, spec));
   return std::nullopt;
 }
 

@@ -138,9 +138,7 @@ std::optional<Step> ScheduleReader::read_step(const Tree& tree) {
       }
       if (action != nullptr && !is_known_action(action->key)) {
         unknown_action(*action, tree);
-        action = nullptr;
-      }
-      if (action != nullptr) {
+      } else if (action != nullptr) {
         problems_.add(entry.mark,
                       "two actions: `" + action->key + "` and `" + entry.key + "` in one step",
                       "write a separate step for each");

@@ -55,6 +55,12 @@ constexpr std::array<Words, 6> kHosts = {{{"n", "node"},
 constexpr std::array<std::string_view, 8> kBetween = {"...", " until ", " to ", " - ",
                                                       "->",  "..",      "~",    "-"};
 
+// `node` of `node-3`.
+std::string_view letters_of(std::string_view text) {
+  const auto* const end = std::find_if_not(text.begin(), text.end(), is_letter);
+  return text.substr(0, static_cast<std::size_t>(end - text.begin()));
+}
+
 // ---- Each turns a text into what may have been meant ---------------------------------------
 
 // But for those between two numbers, unless they part its thousands: `1 000`.
@@ -77,17 +83,15 @@ template <std::size_t N>
 std::string with_words(const std::string& text, const std::array<Words, N>& words) {
   std::string out;
   for (std::size_t at = 0; at < text.size();) {
-    std::size_t end = at;
-    while (end < text.size() && is_letter(text[end])) ++end;
-    if (end == at) {
+    const std::string_view word = letters_of(std::string_view(text).substr(at));
+    if (word.empty()) {
       out += text[at++];
       continue;
     }
-    const std::string word = text.substr(at, end - at);
     const auto* const known = std::ranges::find_if(
         words, [&](const Words& each) { return each.first == ascii_lower(word); });
-    out += known != words.end() ? std::string(known->second) : word;
-    at = end;
+    out += known != words.end() ? known->second : word;
+    at += word.size();
   }
   return out;
 }
@@ -163,8 +167,7 @@ std::string as_number(const std::string& text) {
 
 // `Node3`, `node 3`, `node-03`, `node#3` and `n3` as `node-3`.
 std::string as_name(const std::string& text) {
-  std::size_t letters = 0;
-  while (letters < text.size() && is_letter(text[letters])) ++letters;
+  const std::size_t letters = letters_of(text).size();
   std::size_t digits = text.find_first_of("0123456789");
   const bool numbered = letters > 0 && digits != std::string::npos && digits - letters <= 1 &&
                         text.find_first_not_of("0123456789", digits) == std::string::npos;
@@ -269,12 +272,6 @@ std::string bare(std::string_view text) {
   std::string out = plain(text);
   std::erase_if(out, [](char c) { return c == '(' || c == ')'; });
   return out;
-}
-
-// `node` of `node-3`.
-std::string_view letters_of(std::string_view text) {
-  const auto* const end = std::find_if_not(text.begin(), text.end(), is_letter);
-  return text.substr(0, static_cast<std::size_t>(end - text.begin()));
 }
 
 }  // namespace

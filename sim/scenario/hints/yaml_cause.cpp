@@ -1,12 +1,12 @@
 #include "sim/scenario/hints/yaml_cause.hpp"
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "model/text/lookalikes.hpp"
+#include "model/text/strings.hpp"
 
 namespace rejoin::sim {
 
@@ -138,32 +138,6 @@ class Scanner {
   std::optional<Found> found_;
 };
 
-std::optional<Cause> unclosed(const std::shared_ptr<const Source>& source, std::size_t gave_up) {
-  const auto found = Scanner(source->lines).scan(gave_up);
-  if (!found) return std::nullopt;
-  const auto mark = [&](const Place& at) { return mark_at(source, at.line, at.column); };
-  const char open = found->open.bracket;
-  const std::string what = std::string("`") + open + "`";
-  const bool is_quote = open == '"' || open == '\'';
-  if (!found->closed_by) {
-    const std::string closing = is_quote ? what : open == '{' ? "`}`" : "`]`";
-    return Cause{mark(found->open.at), "this " + what + " is never closed",
-                 "a " + closing + " is missing"};
-  }
-  const Place& by = *found->closed_by;
-  if (is_quote) {
-    return Cause{mark(by), "unexpected text after a quoted value",
-                 open == '\'' ? "within '...' an apostrophe is written twice: ''"
-                              : "within \"...\" a quote is written \\\""};
-  }
-  std::string hint = open == '{' ? "a `}`" : "a `]`";
-  hint += " is missing before it";
-  return Cause{mark(found->open.at),
-               "this " + what + " is closed by the `" + source->lines[by.line][by.column] +
-                   "` in line " + std::to_string(by.line + 1),
-               std::move(hint)};
-}
-
 // Where the colon of `seed:5` is, or of one with something behind it that is no space.
 std::optional<std::size_t> colon_without_space(std::string_view line) {
   const std::size_t first = line.find_first_not_of(" -");
@@ -257,12 +231,6 @@ std::string second_colon(std::string_view before) {
                   : "a comma is missing before `" + key + "`";
 }
 
-bool is_call(std::string_view word) {
-  constexpr std::array<std::string_view, 6> calls = {"random",  "owner", "owners",
-                                                     "primary", "zone",  "twin"};
-  return std::find(calls.begin(), calls.end(), word) != calls.end();
-}
-
 // By the character at which the parser gave up.
 std::optional<Cause> at_character(const Mark& gave_up, std::string_view line) {
   const auto column = static_cast<std::size_t>(gave_up.column - 1);
@@ -289,7 +257,8 @@ std::optional<Cause> at_character(const Mark& gave_up, std::string_view line) {
   }
   const std::string_view word = line.substr(0, column);
   const std::size_t begin = word.find_last_of(" [{") + 1;
-  if (c == '[' && is_call(word.substr(begin))) {
+  if (c == '[' &&
+      is_any_of(word.substr(begin), {"random", "owner", "owners", "primary", "zone", "twin"})) {
     return Cause{gave_up, "this character is not `(`",
                  "write " + std::string(word.substr(begin)) + "(...), with round brackets"};
   }
@@ -327,7 +296,29 @@ std::optional<Cause> at_character(const Mark& gave_up, std::string_view line) {
 }  // namespace
 
 std::optional<Cause> find_unclosed(const Mark& gave_up) {
-  return unclosed(gave_up.source, static_cast<std::size_t>(std::max(gave_up.line - 1, 0)));
+  const std::shared_ptr<const Source>& source = gave_up.source;
+  const auto found =
+      Scanner(source->lines).scan(static_cast<std::size_t>(std::max(gave_up.line - 1, 0)));
+  if (!found) return std::nullopt;
+  const auto mark = [&](const Place& at) { return mark_at(source, at.line, at.column); };
+  const char open = found->open.bracket;
+  const std::string what = std::string("`") + open + "`";
+  const bool is_quote = open == '"' || open == '\'';
+  const std::string closing = is_quote ? what : open == '{' ? "`}`" : "`]`";
+  if (!found->closed_by) {
+    return Cause{mark(found->open.at), "this " + what + " is never closed",
+                 "a " + closing + " is missing"};
+  }
+  const Place& by = *found->closed_by;
+  if (is_quote) {
+    return Cause{mark(by), "unexpected text after a quoted value",
+                 open == '\'' ? "within '...' an apostrophe is written twice: ''"
+                              : "within \"...\" a quote is written \\\""};
+  }
+  return Cause{mark(found->open.at),
+               "this " + what + " is closed by the `" + source->lines[by.line][by.column] +
+                   "` in line " + std::to_string(by.line + 1),
+               "a " + closing + " is missing before it"};
 }
 
 std::optional<Cause> find_cause(const Mark& gave_up) {

@@ -320,12 +320,9 @@ class Drawer {
       }
       const NemesisSpec& spec = fault.plugin->nemesis;
       if (destroys(fault, values)) continue;  // in an epoch of its own
-      if (nemesis_.mode == Nemesis::Mode::outages) {
-        emit(strike, values, nodes_, nemesis_.until, true);
-        continue;
-      }
-      if (spec.alone) continue;
-      if (spec.out.empty() && spec.after == NemesisSpec::After::nothing) {
+      const bool bounded = nemesis_.mode == Nemesis::Mode::bounded;
+      if (bounded && spec.alone) continue;
+      if (!bounded || (spec.out.empty() && spec.after == NemesisSpec::After::nothing)) {
         emit(strike, values, nodes_, nemesis_.until, true);
         continue;
       }
@@ -443,7 +440,8 @@ class Drawer {
     }
     if (hit.roving != 0) return;
     if (spec.restarts && lasts) {
-      restart(label + "-halfway", fault.mark, strike.at + rounded_draw(*lasts / 2), victims);
+      put_fault("restart", label + "-halfway", fault.mark, strike.at + rounded_draw(*lasts / 2),
+                victims);
     }
     if (followed) follow(label, strike, values, victims, lasts.value_or(0ns));
   }
@@ -486,28 +484,25 @@ class Drawer {
       if (!destroys(strike.fault, values)) return;
       if (strike.fault.plugin->traits.removes_member) {
         // A running node exits only once its removal is committed, which may take an election.
-        const std::string join = label + "-join";
-        put(join, over + kUntilJoin,
-            step_of(join, mark, over + kUntilJoin, "join",
-                    make_map({{"target", mark, victims}}, mark), {}));
+        put_fault("join", label + "-join", mark, over + kUntilJoin, victims);
       }
-      return restart(label + "-replace", mark, over + kUntilWipe, victims, {"wipe", "if-down"});
+      return put_fault("restart", label + "-replace", mark, over + kUntilWipe, victims,
+                       {"wipe", "if-down"});
     }
-    restart(label + "-restart", mark, over + kUntilRestart, victims);
+    put_fault("restart", label + "-restart", mark, over + kUntilRestart, victims);
     if (after != After::wipe || strike.fault.keeps_damage) return;
-    const std::string apart = label + "-apart";
-    put(apart, over,
-        step_of(apart, mark, over, "isolate", make_map({{"target", mark, victims}}, mark),
-                kUntilWipe + kUntilRestart));
-    restart(label + "-wipe", mark, over + kUntilWipe, victims, {"wipe"});
+    put_fault("isolate", label + "-apart", mark, over, victims, {}, kUntilWipe + kUntilRestart);
+    put_fault("restart", label + "-wipe", mark, over + kUntilWipe, victims, {"wipe"});
   }
 
-  // `flags`: the parameters of the restart that are true.
-  void restart(const std::string& label, const Mark& mark, MonotonicTime at, const Tree& victims,
-               std::initializer_list<std::string_view> flags = {}) {
+  // `flags`: the parameters of the fault that are true.
+  void put_fault(const std::string& fault, const std::string& label, const Mark& mark,
+                 MonotonicTime at, const Tree& victims,
+                 std::initializer_list<std::string_view> flags = {},
+                 std::optional<Duration> lasts = {}) {
     Tree params = make_map({{"target", mark, victims}}, mark);
     for (const std::string_view flag : flags) params.set(flag, make_scalar("true", mark));
-    put(label, at, step_of(label, mark, at, "restart", std::move(params), {}));
+    put(label, at, step_of(label, mark, at, fault, std::move(params), lasts));
   }
 
   // Notes that it is so.

@@ -55,17 +55,19 @@ bool names_leader(const Tree& tree) {
   return tree.text == "leader" || std::ranges::any_of(tree.items, names_leader);
 }
 
+bool takes_out(const Vocabulary::Plugin& plugin) {
+  return !plugin.nemesis.out.empty() || plugin.nemesis.alone || plugin.destroys ||
+         plugin.nemesis.destroys != nullptr;
+}
+
 // What a preset means: a class of faults, or a property.
 bool preset_has(const std::string& preset, const Vocabulary::Plugin& fault) {
   // An operator's changes of the members are no failures, and have to be asked for.
   if (fault.fault_class == "member") return preset == "members";
   if (fault.fault_class == "operator") return preset == "operators";
   if (preset == "all") return true;
-  if (preset == "mild") {
-    const NemesisSpec& spec = fault.nemesis;
-    return spec.out.empty() && !spec.alone && spec.after == NemesisSpec::After::nothing &&
-           !fault.destroys && spec.destroys == nullptr;
-  }
+  if (preset == "mild")
+    return !takes_out(fault) && fault.nemesis.after == NemesisSpec::After::nothing;
   return preset == fault.fault_class || preset == fault.fault_class + "s";
 }
 
@@ -160,11 +162,6 @@ class Reader {
   [[nodiscard]] bool hides_leader() const {
     const SystemSpec* const spec = spec_of(schedule_.cluster.system);
     return spec != nullptr && spec->is_program && !has_leader_probe(schedule_.cluster);
-  }
-
-  static bool takes_out(const Vocabulary::Plugin& plugin) {
-    return !plugin.nemesis.out.empty() || plugin.nemesis.alone || plugin.destroys ||
-           plugin.nemesis.destroys != nullptr;
   }
 
   void put(NemesisFault fault) {

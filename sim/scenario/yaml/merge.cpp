@@ -8,6 +8,7 @@
 
 #include "model/distribution.hpp"
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/strings.hpp"
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/read.hpp"
@@ -96,12 +97,11 @@ Tree merge_step(const Tree& base, const Tree& over, const Vocabulary& vocabulary
   const bool other_action = was != nullptr && is != nullptr && !same_name(was->key, is->key);
   const bool new_trigger = std::any_of(over.entries.begin(), over.entries.end(),
                                        [](const Entry& entry) { return is_trigger(entry.key); });
-  const bool new_action = is != nullptr;
   std::erase_if(kept.entries, [&](const Entry& entry) {
     if (new_trigger && is_trigger(entry.key)) return true;
     if (other_action && is_option(entry.key)) return true;
     // The same action goes on with its parameters.
-    return new_action && is_action(entry) && over.find(entry.key) == nullptr;
+    return is != nullptr && is_action(entry) && over.find(entry.key) == nullptr;
   });
   return merge_maps(std::move(kept), over);
 }
@@ -240,9 +240,8 @@ void override_incident(Tree& file, const std::vector<std::string>& path, Tree va
   Tree* const all = file.find("incidents");
   Tree* const incident = all == nullptr ? nullptr : all->find(path[1]);
   if (incident == nullptr) {
-    std::vector<std::string> known;
-    for (std::size_t i = 0; all != nullptr && i < all->entries.size(); ++i)
-      known.push_back(all->entries[i].key);
+    const auto known =
+        all != nullptr ? texts_of(all->entries, &Entry::key) : std::vector<std::string>{};
     problems.add(value.mark, "there is no incident `" + path[1] + "`",
                  known.empty() ? "the scenario has no `incidents`" : known_hint(path[1], known));
   } else if (path.size() > 3 && is_one_of(path[2], {"timeline"})) {
@@ -393,16 +392,12 @@ Tree normal_sync(const Tree& sync) {
   const auto mechanism = [&](std::string name, const Mark& mark, Tree params) {
     out.items.push_back(make_map(std::move(name), mark, std::move(params)));
   };
-  const auto by_name = [&](const Tree& names) {
-    for (const std::string& name : split_at(names.text, "+")) {  // `A + B`
-      mechanism(std::string(trimmed(name, " ")), names.mark, make_map({}, names.mark));
-    }
-  };
-  if (sync.is_scalar() && sync.text != "none") by_name(sync);
-  for (const Entry& entry : sync.entries) mechanism(entry.key, entry.mark, entry.value);
-  for (const Tree& item : sync.items) {
+  if (sync.kind == Tree::Kind::null || (sync.is_scalar() && sync.text == "none")) return out;
+  for (const Tree& item : one_or_many(sync)) {
     if (item.is_scalar()) {
-      by_name(item);
+      for (const std::string& name : split_at(item.text, "+")) {  // `A + B`
+        mechanism(std::string(trimmed(name, " ")), item.mark, make_map({}, item.mark));
+      }
     } else if (item.is_map()) {
       for (const Entry& entry : item.entries) mechanism(entry.key, entry.mark, entry.value);
     } else {

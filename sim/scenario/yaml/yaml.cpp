@@ -33,6 +33,7 @@ struct Frame {
   bool key_next = true;  // of a map: the next scalar is a key
   bool skip = false;     // the value of `key` is not kept
   YAML::anchor_t anchor = 0;
+  std::size_t values_before = 0;
 };
 
 // Builds a Tree from yaml-cpp's events.
@@ -191,17 +192,15 @@ class Builder final : public YAML::EventHandler {
     if (frames_.size() == kDepthMax) {
       refuse(tree.mark, "nested more than " + std::to_string(kDepthMax) + " deep");
     }
-    Frame frame;
+    Frame& frame = frames_.emplace_back();
     frame.tree = std::move(tree);
     frame.anchor = anchor;
-    started_.push_back(values_);
-    frames_.push_back(std::move(frame));
+    frame.values_before = values_;
   }
   void close() {
     Frame frame = std::move(frames_.back());
     frames_.pop_back();
-    const std::size_t values = values_ - started_.back() + 1;
-    started_.pop_back();
+    const std::size_t values = values_ - frame.values_before + 1;
     if (frame.anchor != 0) {
       // The copy counts, too: nested anchors are as costly as aliases.
       count(frame.tree.mark, values);
@@ -234,7 +233,6 @@ class Builder final : public YAML::EventHandler {
   Tree root_;
   std::optional<Mark> refused_;
   std::vector<Frame> frames_;
-  std::vector<std::size_t> started_;                                // values before each open frame
   std::map<YAML::anchor_t, std::pair<Tree, std::size_t>> anchors_;  // and how many values
   std::size_t values_ = 0;
   std::size_t copied_bytes_ = 0;
@@ -333,11 +331,9 @@ std::optional<Tree> parse_yaml(const std::string& file, const std::string& text,
 }
 
 std::optional<Tree> parse_override(const Override& change, Problems& problems) {
-  auto source = std::make_shared<Source>();
-  source->file = "--set " + change.path + "=" + change.value;
-  const auto lines = std::make_shared<Source>();
-  lines->file = source->file;
-  lines->lines = split_at(change.value, "\n");
+  const auto source =
+      std::make_shared<Source>(Source{"--set " + change.path + "=" + change.value, {}});
+  const auto lines = std::make_shared<Source>(Source{source->file, split_at(change.value, "\n")});
   if (change.value.size() > kFileBytesMax || !check_text(lines, problems)) return std::nullopt;
   return parse(source, with_joined_surrogates(change.value), problems);
 }
