@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/invariants/judges.hpp"
 
@@ -94,9 +95,7 @@ class Retelling {
         events.push_back({.moment = operation.end, .ends = true, .operation = i});
       }
     }
-    std::stable_sort(events.begin(), events.end(), [](const Event& a, const Event& b) {
-      return a.moment != b.moment ? a.moment < b.moment : a.ends < b.ends;
-    });
+    std::ranges::stable_sort(events, {}, [](auto& it) { return std::pair(it.moment, it.ends); });
     for (std::size_t from = 0; from < events.size();) {
       std::size_t to = from + 1;
       while (to < events.size() && events[to].moment == events[from].moment) ++to;
@@ -139,18 +138,13 @@ class Retelling {
       if (!event.ends) return 2;
       return history_.operations[event.operation].call < event.moment ? 1 : 3;
     };
-    std::stable_sort(begin, end,
-                     [&rank](const Event& a, const Event& b) { return rank(a) < rank(b); });
-  }
-
-  // Of client and line, so that people find it; of a file without lines, its event.
-  [[nodiscard]] RequestId id_of(const Op& operation) const {
-    return {ClientId(operation.process), operation.call_line};
+    std::ranges::stable_sort(begin, end, {}, rank);
   }
 
   [[nodiscard]] Operation retold(const Op& past) const {
     Operation out;
-    out.id = id_of(past);
+    // Of client and line, so that people find it; of a file without lines, its event.
+    out.id = {ClientId(past.process), past.call_line};
     out.kind = kind_of(past);
     out.key = key_of(past);
     out.level = past.level;
@@ -283,8 +277,7 @@ class Retelling {
     std::vector<Value> elements = items_of(read);
     std::sort(elements.begin(), elements.end());
     Value out;
-    for (Value& element : elements)
-      out += (out.empty() ? "" : ", ") + element_of(std::move(element));
+    for (Value& element : elements) append_item(out, element_of(std::move(element)));
     return out;
   }
 

@@ -88,9 +88,8 @@ tl::expected<Job, std::string> load_file(const std::string& typed, const Selecti
   for (const std::string& note : scenario->notes()) print_note(note);
   if (seeds != Seeds::run_here) {
     for (const Diagnosis& each : scenario->warnings()) print_note(each.says, "warning");
-  }
-  if (seeds != Seeds::run_here && !scenario->measurements().all.empty()) {
-    print_note("only `rejoin run` reports the measurements of " + file);
+    if (!scenario->measurements().all.empty())
+      print_note("only `rejoin run` reports the measurements of " + file);
   }
   Job job{.file = file, .scenario = std::move(*scenario), .first_seed = 0, .trials = 1};
   job.first_seed = selection.seed.value_or(job.scenario.seed());

@@ -65,18 +65,21 @@ ExitStatus execute(const CheckCommand& command) {
 }
 
 // Names as they are registered.
-tl::expected<std::vector<std::string>, std::string> chosen_of(const Words& names) {
+Words read_invariants(Args& args) {
+  Words given = args.list("--check");
+  std::erase(given, "");
+  if (given.empty()) args.forbid({"--check"}, "names no invariant", "--check no-stale-read");
   const std::vector<std::string> known = history_invariants();
   std::vector<std::string> out;
-  for (const std::string& name : names) {
+  for (const std::string& name : given) {
     const auto at = std::ranges::find_if(known, [&](auto& each) { return same_name(each, name); });
     if (at == known.end()) {
       const bool exists = sim::Invariants::find(name) != nullptr;
-      return tl::unexpected(
-          error_text(exists ? "--check: `" + name +
-                                  "` needs more than a history: it checks the state of the nodes"
-                            : "--check: there is no invariant `" + name + "`",
-                     hint_of(exists ? "" : name, known, "invariants that check histories")));
+      args.fail(exists ? "--check: `" + name +
+                             "` needs more than a history: it checks the state of the nodes"
+                       : "--check: there is no invariant `" + name + "`",
+                hint_of(exists ? "" : name, known, "invariants that check histories"));
+      return {};
     }
     if (std::find(out.begin(), out.end(), *at) == out.end()) out.push_back(*at);
   }
@@ -199,14 +202,7 @@ Action read_flags(Args& args) {
   args.forbid_empty({"--model", "--consistency-models"});
   command.options.choices.model = Workloads::find(args.choice("--model"));
   read_settings(args, command.options);
-  Words names = args.list("--check");
-  std::erase(names, "");
-  if (names.empty()) args.forbid({"--check"}, "names no invariant", "--check no-stale-read");
-  if (auto chosen = chosen_of(names)) {
-    command.options.invariants = *std::move(chosen);
-  } else {
-    args.report(chosen.error());
-  }
+  command.options.invariants = read_invariants(args);
   read_own_checker(args, command.options);
   return [command] { return execute(command); };
 }

@@ -50,12 +50,15 @@ const Formats<Analysed> kFormats = {
                                  reports::comparison_page(it.record, it.analysis));
      }}};
 
+bool is_repair_time(const std::string& metric) {
+  return metric == "redundant_after_ns" || metric == "converged_after_ns";
+}
+
 // A candidate gets as much time to catch up as the goal allows.
 Duration repair_limit(const Goal& goal) {
   Duration out{};
   for (const Requirement& each : goal.require) {
-    if (each.metric == "redundant_after_ns" || each.metric == "converged_after_ns")
-      out = std::max(out, Duration(each.at_most.value_or(0)));
+    if (is_repair_time(each.metric)) out = std::max(out, Duration(each.at_most.value_or(0)));
   }
   return out;
 }
@@ -65,12 +68,9 @@ Duration pass_deadline(const Goal& goal) {
 }
 
 Duration repair_deadline(const Goal& goal) {
-  Duration out = repair_limit(goal);
   constexpr Duration kWithoutLimit = 1h;
-  if (out == 0ns &&
-      (goal.minimize == "redundant_after_ns" || goal.minimize == "converged_after_ns"))
-    out = kWithoutLimit;
-  return out;
+  const Duration limit = repair_limit(goal);
+  return limit == 0ns && is_repair_time(goal.minimize) ? kWithoutLimit : limit;
 }
 
 bool needs_daily_costs(const ComparisonRecord& record) {
@@ -358,10 +358,9 @@ void read_subjects(Args& args, CompareCommand& command) {
   if (!args.text("--system").empty()) {
     command.flag = "--system";
     command.strategies = read_systems(args);
-    if (!words.empty())
-      mix_candidates(read_strategies(args, fmt::format("{}", fmt::join(words, " "))), command);
+    if (!words.empty()) mix_candidates(read_strategies(args, join(words, " ")), command);
   } else if (!words.empty()) {
-    command.strategies = read_strategies(args, fmt::format("{}", fmt::join(words, " ")));
+    command.strategies = read_strategies(args, join(words, " "));
   } else {
     command.flag = "";  // the file decides
   }

@@ -139,8 +139,7 @@ std::string folder_of(const FuzzCommand& command, const Job& job, bool alone) {
 // A campaign over the seeds of one file.
 struct Search {
   Job job;
-  std::string system;
-  std::string sync;
+  FirstLook look;
   std::string folder;
   sim::FuzzPlace place;
 };
@@ -171,8 +170,7 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
           error_text(place.error(), "--save-dir DIR: choose a writable directory"));
     }
     out.push_back({.job = std::move((*jobs)[i]),
-                   .system = looks[i].system,
-                   .sync = looks[i].sync,
+                   .look = looks[i],
                    .folder = folder,
                    .place = *std::move(place)});
   }
@@ -239,8 +237,8 @@ struct Searched {
 tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Search& search,
                                                Outputs& outputs) {
   ProgressLine progress;
-  sim::FuzzOptions options = options_of(command, search.job, search.system);
-  options.sync = search.sync;
+  sim::FuzzOptions options = options_of(command, search.job, search.look.system);
+  options.sync = search.look.sync;
   options.preset = sim::sync_with_presets(search.job.scenario.tree());
   Chronicle chronicle(command, search.job, search.folder);
   std::optional<Remote> remote;

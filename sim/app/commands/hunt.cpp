@@ -100,17 +100,6 @@ void add_search(std::vector<reports::Cell>& row, const sim::Hunted& hunted, std:
       {fmt::format("{}{:.2f}", hunted.percentile(50) ? "" : "> ", hunted.median_seconds())});
 }
 
-// A stretch that did not find it counts as all of its seeds.
-PlantedBug planted_of(const MutantSpec& bug, const sim::Hunted& hunted, std::uint64_t runs) {
-  return {.bug = std::string(bug.name),
-          .invariant = std::string(bug.invariant),
-          .median = hunted.percentile(50).value_or(runs),
-          .p90 = hunted.percentile(90).value_or(runs),
-          .found = hunted.found(),
-          .of = hunted.seeds.size(),
-          .seconds = hunted.median_seconds()};
-}
-
 // Swarms draw by seed which classes of faults there are; the baseline has all of them, always. A
 // scenario without a nemesis has nothing to draw, and no baseline.
 struct BugSearch {
@@ -129,14 +118,11 @@ tl::expected<Job, std::string> load_job(const MutantSpec& bug,
 }
 
 tl::expected<BugSearch, std::string> search_of(const MutantSpec& bug) {
-  const auto with_swarm = [&bug](const char* value) {
-    return load_job(bug, {{.path = "nemesis.swarm", .value = value}});
-  };
   auto as_it_is = load_job(bug, {});
   if (!as_it_is) return tl::unexpected(as_it_is.error());
   if (!as_it_is->scenario.has("nemesis")) return BugSearch{*std::move(as_it_is), std::nullopt};
-  auto swarm = with_swarm("true");
-  auto plain = with_swarm("false");
+  auto swarm = load_job(bug, {{.path = "nemesis.swarm", .value = "true"}});
+  auto plain = load_job(bug, {{.path = "nemesis.swarm", .value = "false"}});
   if (!swarm || !plain) return tl::unexpected(swarm ? plain.error() : swarm.error());
   return BugSearch{*std::move(swarm), *std::move(plain)};
 }
@@ -255,7 +241,15 @@ CampaignRecord hunt_record(const HuntCommand& command, const std::vector<HuntRow
   for (const HuntRow& row : rows) {
     record.ran += row.random.ran + row.guided.ran;
     for (const bool guided : {false, true}) {
-      PlantedBug search = planted_of(*row.bug, guided ? row.guided : row.random, command.runs);
+      const sim::Hunted& hunted = guided ? row.guided : row.random;
+      // A stretch that did not find it counts as all of its seeds.
+      PlantedBug search{.bug = std::string(row.bug->name),
+                        .invariant = std::string(row.bug->invariant),
+                        .median = hunted.percentile(50).value_or(command.runs),
+                        .p90 = hunted.percentile(90).value_or(command.runs),
+                        .found = hunted.found(),
+                        .of = hunted.seeds.size(),
+                        .seconds = hunted.median_seconds()};
       search.guided = guided;
       search.swarms = row.swarms;
       if (!guided && row.swarms == command.swarms.front()) record.planted.push_back(search);

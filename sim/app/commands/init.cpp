@@ -170,10 +170,7 @@ std::vector<std::string> language_names() {
 const Language* find_language(std::string_view name) {
   const std::string wanted = ascii_lower(name);
   for (const Language& language : languages()) {
-    const auto& also = language.also;
-    if (language.name == wanted || std::count(also.begin(), also.end(), wanted) != 0) {
-      return &language;
-    }
+    if (language.name == wanted || is_any_of(wanted, language.also)) return &language;
   }
   return nullptr;
 }
@@ -181,7 +178,8 @@ const Language* find_language(std::string_view name) {
 namespace init_command {
 namespace {
 
-ExitStatus write_files(const Files& files, const std::string& directory) {
+ExitStatus write_files(const Files& files, const std::string& directory,
+                       const auto& print_next_steps) {
   const fs::path folder = directory;
   std::error_code error;
   if (fs::is_directory(folder, error) && !is_vacant(folder)) {
@@ -199,26 +197,8 @@ ExitStatus write_files(const Files& files, const std::string& directory) {
     return fail_with(error_text("cannot write `" + path.string() + "`: " + error.message()));
   }
   writing.keep();
+  print_next_steps();
   return ExitStatus::as_expected;
-}
-
-ExitStatus write_store(const Language& language, const std::string& directory) {
-  const Files files = files_of(language);
-  const ExitStatus status = write_files(files, directory);
-  if (status == ExitStatus::as_expected) print_next(language, directory, files);
-  return status;
-}
-
-ExitStatus write_example(const std::string& name, const std::string& directory) {
-  const ExitStatus status = write_files(example_system_files(name), directory);
-  if (status == ExitStatus::as_expected) print_example_next(name, directory);
-  return status;
-}
-
-ExitStatus write_strategy(const Language& language, const std::string& directory) {
-  const ExitStatus status = write_files(strategy_files(language), directory);
-  if (status == ExitStatus::as_expected) print_strategy_next(language, directory);
-  return status;
 }
 
 Action read_system_flag(Args& args) {
@@ -229,7 +209,10 @@ Action read_system_flag(Args& args) {
   if (std::ranges::count(known, name) == 0) {
     args.fail("--system: there is no example `" + name + "`", hint_of(name, known, "systems"));
   }
-  return std::bind_front(write_example, name, args.text("DIR").empty() ? name : args.text("DIR"));
+  return [name, directory = args.text("DIR").empty() ? name : args.text("DIR")] {
+    return write_files(example_system_files(name), directory,
+                       [&] { print_example_next(name, directory); });
+  };
 }
 
 Flags declare_flags() {
@@ -270,15 +253,22 @@ Action read_flags(Args& args) {
                                ? PromisedConsistency::eventual
                                : PromisedConsistency::linearizable);
   }
-  if (args.text("DIR").empty())
+  const std::string directory = args.text("DIR");
+  if (directory.empty())
     args.fail("`rejoin init` needs the name of a new directory", "rejoin init my-store");
   if (args.has("--strategy")) {
     if (strategy_files(*language).empty())
       args.fail("--strategy has no starter in " + std::string(language->name),
                 "use --lang python, go or cpp; a sync handler works in any language");
-    return std::bind_front(write_strategy, *language, args.text("DIR"));
+    return [=] {
+      return write_files(strategy_files(*language), directory,
+                         [&] { print_strategy_next(*language, directory); });
+    };
   }
-  return std::bind_front(write_store, *language, args.text("DIR"));
+  return [=] {
+    const Files files = files_of(*language);
+    return write_files(files, directory, [&] { print_next(*language, directory, files); });
+  };
 }
 
 const bool kRegistered = Commands::add(

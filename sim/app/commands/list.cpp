@@ -273,9 +273,8 @@ std::vector<ListEntry> conflicts() {
 std::vector<ListEntry> planted_bugs() {
   std::vector<ListEntry> out;
   for (const MutantSpec& spec : mutants()) {
-    ListEntry entry{.name = std::string(spec.name), .help = std::string(spec.bug)};
-    entry.notes.emplace_back("caught by", spec.invariant);
-    out.push_back(std::move(entry));
+    out.push_back({.name = std::string(spec.name), .help = std::string(spec.bug)});
+    out.back().notes.emplace_back("caught by", spec.invariant);
   }
   return out;
 }
@@ -357,17 +356,15 @@ bool is_called(const ListEntry& entry, std::string_view name) {
 
 // One of a kind.
 ExitStatus list_one(reports::Page& page, const ListKind& kind, const std::string& name) {
-  std::vector<std::string> names;
-  for (const ListEntry& entry : kind.entries()) {
-    if (is_called(entry, name)) {
-      put_entry(page, entry);
-      print(page.take());
-      return ExitStatus::as_expected;
-    }
-    names.push_back(entry.name);
+  const std::vector<ListEntry> entries = kind.entries();
+  for (const ListEntry& entry : entries) {
+    if (!is_called(entry, name)) continue;
+    put_entry(page, entry);
+    print(page.take());
+    return ExitStatus::as_expected;
   }
   return fail_with(error_text("`rejoin list " + kind.name + "` has no `" + name + "`",
-                              hint_of(name, names, kind.name)));
+                              hint_of(name, names_of(entries), kind.name)));
 }
 
 // Each line begins as the whole entry does. The terminal may wrap it, but grep finds all of it.
@@ -476,9 +473,7 @@ namespace {
 ExitStatus list(const std::string& wanted, const std::string& name, bool is_verbose) {
   constexpr std::size_t kWidth = 100;
   reports::Page page(kWidth, wants_colour());
-  std::vector<std::string> names;
   for (const ListKind& kind : list_kinds()) {
-    names.push_back(kind.name);
     if (wanted.empty()) {
       is_verbose&& kind.entries != nullptr ? put_whole(page, kind) : put_names(page, kind);
     } else if (kind.name == wanted || kind.name == wanted + "s") {
@@ -493,8 +488,8 @@ ExitStatus list(const std::string& wanted, const std::string& name, bool is_verb
     }
   }
   if (!wanted.empty()) {
-    return fail_with(
-        error_text("`rejoin list` has no kind `" + wanted + "`", hint_of(wanted, names, "kinds")));
+    return fail_with(error_text("`rejoin list` has no kind `" + wanted + "`",
+                                hint_of(wanted, names_of(list_kinds()), "kinds")));
   }
   page.blank();
   page.paragraph("`rejoin list KIND NAME` shows examples, parameters, defaults and guarantees.");

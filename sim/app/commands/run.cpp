@@ -85,9 +85,7 @@ Verification run_seed(const RunCommand& command, const Job& job, const Schedule&
   } else {
     out.record = sim::run(schedule, options);
   }
-  out.record.wall_ns =
-      std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::steady_clock::now() - start)
-          .count();
+  out.record.wall_ns = (std::chrono::steady_clock::now() - start) / 1ns;
   if (keeper && !keeper->error().empty()) out.failure = "--keep-files: " + keeper->error();
   keeper.reset();
   if (capture) packets = std::move(capture->file);
@@ -365,8 +363,7 @@ ExitStatus execute(const RunCommand& command) {
       return ExitStatus::not_as_expected;
     }
   }
-  const bool json = command.json;
-  const bool text = !json && !outputs->takes_standard_output();
+  const bool text = !command.json && !outputs->takes_standard_output();
   TracePrinter printer({.filter = *filter,
                         .from = command.trace_from,
                         .until = command.trace_until,
@@ -404,7 +401,7 @@ ExitStatus execute(const RunCommand& command) {
     if (is_list && outcome.trials.front().measured != nullptr)
       measured.push_back(outcome.trials.front().measured);
     // Nothing of a run is kept that nobody will ask for.
-    if (!json && command.outputs.all.empty()) continue;
+    if (!command.json && command.outputs.all.empty()) continue;
     Finished& done = all.emplace_back();
     done.job = &job;
     if (!command.outputs.all.empty()) {
@@ -415,7 +412,7 @@ ExitStatus execute(const RunCommand& command) {
     }
     done.trials = std::move(outcome.trials);
   }
-  if (json) {
+  if (command.json) {
     print(json_of(all));
   } else if (text && jobs->size() > 1) {
     print_measured(measured);

@@ -89,6 +89,12 @@ std::string how_far(const sim::Space& space, const sim::Enumeration& result) {
   return out + " Stopped: " + result.stopped + ". The same command with --resume continues.";
 }
 
+const char* verdict_word(const sim::Enumeration& result) {
+  if (result.progress.failed == 0 && result.progress.unknown != 0) return "unknown";
+  if (result.progress.failed == 0 && !result.never_served.empty()) return "vacuous";
+  return result.failed() ? "fail" : "pass";
+}
+
 Json result_json(const sim::Space& space, const sim::Enumeration& result) {
   const sim::EnumerationProgress& progress = result.progress;
   Json failures = Json::array();
@@ -106,13 +112,8 @@ Json result_json(const sim::Space& space, const sim::Enumeration& result) {
                         {"shrunk_to", result.kept[i].shrunk_to},
                         {"reproduce", reproduce(result.kept[i])}});
   }
-  const bool is_unknown = progress.failed == 0 && progress.unknown != 0;
-  const bool is_vacuous = progress.failed == 0 && !result.never_served.empty();
   return {
-      {"verdict", is_unknown        ? "unknown"
-                  : is_vacuous      ? "vacuous"
-                  : result.failed() ? "fail"
-                                    : "pass"},
+      {"verdict", verdict_word(result)},
       {"exhausted", result.exhausted},
       {"ran", progress.ran},
       {"resumed_at", result.resumed_at},
@@ -226,13 +227,8 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
   if (progress.unknown != 0)
     verdict += "; in " + counted(progress.unknown, "schedule") + ", " + progress.why_unknown;
   if (!result.never_served.empty()) verdict += "; " + result.never_served + " in any schedule";
-  const bool is_unknown = progress.failed == 0 && progress.unknown != 0;
-  const bool is_vacuous = progress.failed == 0 && !result.never_served.empty();
-  const char* const word = is_unknown         ? "UNKNOWN"
-                           : is_vacuous       ? "VACUOUS"
-                           : result.failed()  ? "FAIL"
-                           : result.exhausted ? "PASS"
-                                              : "INCOMPLETE";
+  std::string word = reports::upper_case(enumerating::verdict_word(result));
+  if (word == "PASS" && !result.exhausted) word = "INCOMPLETE";
   const Paint paint = result.failed() ? Paint::bad : result.exhausted ? Paint::good : Paint::warn;
   page.paragraph(fmt::format("{}: {} ({:.1f} s).", word, verdict, result.seconds), 0, 0, paint);
   if (progress.failed == 0) {

@@ -45,14 +45,6 @@ constexpr std::array<UsualForms, 14> kUsualForms = {{
     {"GET :@/set?key={key}&value={value}", "GET :@/get?key={key}"},
 }};
 
-RequestForms with_port(const UsualForms& forms, std::uint16_t port) {
-  const auto filled = [port](std::string_view text) {
-    std::string out(text);
-    return out.replace(out.find('@'), 1, std::to_string(port));
-  };
-  return {.write = filled(forms.write), .read = filled(forms.read)};
-}
-
 // What is heard of node-1 while it runs, and of the first program that ends.
 class Listening final : public sim::TraceSink {
  public:
@@ -64,7 +56,8 @@ class Listening final : public sim::TraceSink {
   void on_fact(MonotonicTime /*at*/, std::uint64_t /*event*/, const FactSource& source,
                const Fact& fact) override {
     const auto* const logged = std::get_if<fact::Logged>(&fact);
-    if (logged != nullptr && source.node == NodeId(1)) lines.push_back(logged->text);
+    if (logged != nullptr && source.node == NodeId(1) && !logged->text.starts_with(kOwnLine))
+      lines.push_back(logged->text);
     if (!ended.empty()) return;
     if (const auto* const halted = std::get_if<fact::ProcessHalted>(&fact)) ended = halted->reason;
     if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) ended = failed->how;
@@ -223,7 +216,8 @@ RequestForms forms_of(const TrialRuns& trials, const std::map<std::uint16_t, Pro
       }
     }
     for (const UsualForms& usual : kUsualForms) {
-      RequestForms forms = with_port(usual, port);
+      RequestForms forms{.write = replaced(std::string(usual.write), "@", std::to_string(port)),
+                         .read = replaced(std::string(usual.read), "@", std::to_string(port))};
       if (gives_back(trials, forms)) return forms;
     }
   }
@@ -352,11 +346,8 @@ std::string quoted(const std::string& text) {
 
 tl::expected<ProgramLook, std::string> look_at_program(const std::string& command) {
   ProgramLook out;
-  const std::array<std::string_view, 4> of_others = {"{peers", "{others", "node-2", "10.0.0.2"};
-  if (std::ranges::any_of(of_others, [&](std::string_view each) {
-        return command.find(each) != std::string::npos;
-      })) {
-    out.nodes = 3;
+  for (const char* of_others : {"{peers", "{others", "node-2", "10.0.0.2"}) {
+    if (command.find(of_others) != std::string::npos) out.nodes = 3;
   }
   ProgressLine progress;
   progress.show("running the program");
@@ -364,7 +355,6 @@ tl::expected<ProgramLook, std::string> look_at_program(const std::string& comman
   for (const Duration time : {5s, 30s, 120s}) {
     if (std::ranges::count(out.life.ports, false, &sim::ProgramLife::Port::is_datagram) != 0) break;
     trials.started = out.watched = time;
-    out.lines.clear();
     const sim::ProgramWitness witness;
     Listening heard;
     const auto record = trials.run({}, trials.wait_step(), heard);
@@ -372,10 +362,7 @@ tl::expected<ProgramLook, std::string> look_at_program(const std::string& comman
     for (const Diagnosis& warning : record->diagnoses) {
       if (warning.code == kReplayMayDiffer) out.inexact = warning.field("why");
     }
-    for (std::string& line : heard.lines) {
-      if (!line.starts_with(kOwnLine)) out.lines.push_back(std::move(line));
-    }
-    heard.lines = out.lines;
+    out.lines = heard.lines;
     if (!heard.ended.empty()) return tl::unexpected(ending_text(heard));
     const auto& lives = witness.lives();
     const auto own = std::ranges::find(lives, "node-1", &sim::ProgramLife::node);
