@@ -50,11 +50,8 @@ std::uint64_t Disk::draw_by(std::uint64_t key, const File& file, std::uint64_t a
 
 void Disk::provision(std::string_view name, const Shared<Bytes>& data) {
   File& file = files_[open(name)];
-  file.generations.assign(1, {.content = data,
-                              .born = data.size(),
-                              .durable = data.size(),
-                              .exists = true,
-                              .exists_durably = true});
+  file.generations.assign(
+      1, {.content = data, .durable = data.size(), .exists = true, .exists_durably = true});
   file.current = 0;
   file.flushing = data.size();
   file.is_preloaded = has_sized_values_;
@@ -142,8 +139,7 @@ Disk::Requested Disk::replace(MonotonicTime now, std::string_view name, ByteView
                   .sync = ++syncs_,
                   .ordinal = file.operations};
   if (!is_honest()) decide(file, pending, data.size());
-  file.generations.push_back(
-      {.content = Bytes(data.begin(), data.end()), .born = data.size(), .exists = true});
+  file.generations.push_back({.content = Bytes(data.begin(), data.end()), .exists = true});
   file.flushing = data.size();
   file.append_cost = Duration{};
   return request(now, index, pending, size_of(data), options_->sync);

@@ -211,7 +211,6 @@ class Disk {
   // What a file holds from one replace or remove to the next.
   struct Generation {
     Shared<Bytes> content{};  // the founders of a cluster have one snapshot
-    std::size_t born = 0;     // bytes that came with its replace
     std::size_t durable = 0;  // bytes, from the start, once this generation is current
     bool exists = false;      // as the process sees it
     bool exists_durably = false;
