@@ -70,7 +70,7 @@ RunSources::RunSources(const CompareCommand& command, const ComparisonPlan& plan
 }
 
 std::string RunSources::flags() const {
-  std::string out = appended_flags(command_.selection);
+  std::string out = command_.mixed_flags + appended_flags(command_.selection);
   if (!command_.flag.empty()) {
     out += " " + command_.flag + " " + shell_word(join(command_.strategies, ","));
   }
@@ -85,7 +85,6 @@ const sim::ChunkOrigin& RunSources::origin() {
   if (origin_) return *origin_;
   std::string code;
   for (const auto& cells : plan_.scenarios) {
-    if (plan_.record.subject != "system") break;
     for (const sim::Scenario& each : cells) code = short_hash(code + code_words(each));
   }
   return origin_.emplace(sim::ChunkOrigin{.version = build_words(),

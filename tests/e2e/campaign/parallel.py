@@ -33,6 +33,13 @@ class Parallel(Case):
         self.assertEqual((self.folder / "here.json").read_text(), (self.folder / "there.json").read_text())
         self.assertFalse((self.folder / "results/unfinished").exists())
 
+    def test_a_comparison_of_a_strategy_with_a_system(self):
+        self.rejoin(0, "init", "store")
+        (self.folder / "mixed.yaml").write_text("format: 1\ntimeline: [write: key-1]\n")
+        words = ["compare", "mixed.yaml", "--sync=merkle", "--system={ handler: python3 store/node.py }",
+                 "--seeds=2", "--out=json=-"]
+        self.assertEqual(self.rejoin(0, *words, "--on=parallel"), self.rejoin(0, *words))
+
     def test_a_system_of_others(self):
         self.rejoin(0, "init", "store")
         self.compare(["fuzz", "store/scenario.yaml", "--runs=4", "--save-dir=found"], 3)

@@ -208,9 +208,7 @@ goal: { require: { redundant-after: 2s } }""")
             errors = process.communicate()[1]
         self.assertEqual((process.returncode, errors.count("would fit")), (2, 1), errors)
 
-    def test_an_interrupted_comparison_resumes(self):
-        path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }")
-        words = ["-j", "1", "--out", "json=-"]
+    def interrupt(self, path, *words):
         pause = 0.5
         while not list(path.parent.glob("results/unfinished/*/runs")):
             with self.start(path, *words, "--seeds", "100000") as process:
@@ -219,6 +217,20 @@ goal: { require: { redundant-after: 2s } }""")
                 process.communicate()
             pause *= 2
             self.assertLess(pause, 200)
+
+    def test_a_comparison_starts_over_after_an_edit_of_a_strategy(self):
+        path = self.file("timeline: [write: key-1]\n"
+                         "candidates: { copy: rejoin-sync, mine: { sync: { handler: sh sync.sh } } }")
+        handler = path.parent / "sync.sh"
+        handler.write_text("while read -r event; do echo '[]'; done\n")
+        self.interrupt(path, "-j", "1")
+        handler.write_text(handler.read_text() + "exit\n")
+        self.assertIn("starting over", self.output(path, "--seeds", "2")[1])
+
+    def test_an_interrupted_comparison_resumes(self):
+        path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }")
+        words = ["-j", "1", "--out", "json=-"]
+        self.interrupt(path, *words)
         resumed, errors = self.output(path, *words, "--seeds", "3")
         self.assertIn("resuming with", errors)
         self.assertFalse((path.parent / "results").exists())
