@@ -98,7 +98,7 @@ ExitStatus execute(const CampaignCommand& command) {
         *all, {.width = report_width(), .colour = wants_colour(), .details = command.report}));
   }
   outputs->write(kFormats, Histories{*all, command});
-  if (!outputs->finish()) return ExitStatus::bad_input;
+  if (!outputs->finish()) return ExitStatus::own_failure;
   for (const auto& [format, file] : command.outputs.all) {
     if (!file.empty() || (format.name == "html" && command.outputs.opens_page)) continue;
     print_error("wrote " + command.folder + "/" + std::string(format.file) + "\n");

@@ -59,7 +59,7 @@ ExitStatus execute(const CheckCommand& command) {
     print(command.json ? json_text_of(all) : command.verbose ? text_of(all) : check_summary(all));
   }
   outputs->write(kFormats, all);
-  if (!outputs->finish()) return ExitStatus::bad_input;
+  if (!outputs->finish()) return ExitStatus::own_failure;
   const auto passed = [](const CheckedFile& checked) { return checked.verdict() == "pass"; };
   return std::ranges::all_of(all, passed) ? ExitStatus::as_expected : ExitStatus::not_as_expected;
 }

@@ -242,7 +242,7 @@ void ScheduleReader::add_keys(const Tree& text, std::vector<Key>& out) {
     return problems_.add(text.mark, "the range " + found(text) + " is reversed",
                          "write the smaller number first");
   }
-  if (static_cast<std::uint64_t>(last - first) >= kKeysMax - out.size()) {
+  if (static_cast<std::uint64_t>(last - first) + out.size() >= kKeysMax) {
     return problems_.add(text.mark, "more than " + std::to_string(kKeysMax) + " keys in a step");
   }
   for (std::int64_t n = first; n <= last; ++n) {

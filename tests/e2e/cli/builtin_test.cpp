@@ -205,6 +205,18 @@ TEST_CASE("what cannot be written says so in one line") {
   CHECK(full.status == 4);
 }
 
+TEST_CASE("check exits with 4 if the disk of its report is full") {
+  const Elsewhere elsewhere;
+  REQUIRE(elsewhere.types("rejoin run t0-t5 --out history.jsonl").status == 0);
+  CHECK(elsewhere.types("rejoin check history.jsonl --out json=/dev/full").status == 4);
+}
+
+TEST_CASE("a single key between two ranges does not lift the limit on keys") {
+  const Finished run = Elsewhere().types(
+      "rejoin validate t0-t5 --set 'timeline.T0.write=[key-1..key-1000000, x, k-1..k-2]'");
+  CHECK_MESSAGE(has(run.err, "more than 1000000 keys in a step"), run.err);
+}
+
 TEST_CASE("list scenarios has a line for each, by folder") {
   const Elsewhere elsewhere;
   const std::string all = elsewhere.types("rejoin list scenarios").out;
