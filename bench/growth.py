@@ -82,8 +82,8 @@ class Meter:
             Path(folder, "case.json").write_text(json.dumps({"format": 1, "check": ["acknowledged-writes-survive"], **fields}))
             cost = execute(command, folder)
             if self.counts_instructions:
-                execute(["valgrind", "--tool=exp-bbv", "--instr-count-only=yes", "--log-file=count", *command], folder)
-                cost.work = int(re.findall(r"Total instructions: (\d+)", Path(folder, "count").read_text())[0])
+                execute(["valgrind", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=count", *command], folder)
+                cost.work = int(re.findall(r"summary: (\d+)", Path(folder, "count").read_text())[0])
         return cost
 
     def growth(self, start: Cost, kind: str, size: str) -> tuple[float, float]:

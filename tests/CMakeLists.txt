@@ -282,13 +282,13 @@ rejoin_test("bench: the benchmarks build and start" TIER extended TARGETS rejoin
   PACKAGES libbenchmark-dev
   COMMAND sh -c [[for b in "$0"/*_bench; do "$b" --benchmark_list_tests || exit; done]]
     ${PROJECT_BINARY_DIR}/bench)
-# Each kind, and each size but seeds, which are timed. All combinations take hours under valgrind.
+# Each kind, and each size but seeds, which are timed. All combinations take too long under valgrind.
 string(JOIN | growth_rows "nodes none page" "partitions raft plain" "partitions rejoin-sync page"
   "keys hinted-handoff plain" "value-size hook-copy page" "clients read-repair plain"
   "operations primary page" "steps versioned-merge plain" "faults (range|rateless-iblt) plain"
   "time merkle page" "outage delta-log plain" "joins digest-list plain")
-rejoin_test("bench: costs grow no faster than their stated exponents" TIER nightly TARGETS rejoin
-  PACKAGES valgrind time COMMAND python3 -B ${PROJECT_SOURCE_DIR}/bench/growth.py ${rejoin} ${growth_rows})
+rejoin_test("bench: costs grow no faster than their stated exponents" TIER nightly
+  PACKAGES valgrind time COMMAND ${PROJECT_SOURCE_DIR}/dev bench growth ${growth_rows})
 function(lint_test check claim)
   cmake_parse_arguments(PARSE_ARGV 2 its "" "" "PACKAGES;WITH;PROPERTIES")
   rejoin_test("rules/lint: ${check} ${claim}" TIER extended PACKAGES git ${its_PACKAGES}
