@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/mutant.hpp"
 #include "protocols/audit/timers.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/node/sending.hpp"

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "model/text/printable.hpp"
+#include "sim/history/json.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/json_text.hpp"
