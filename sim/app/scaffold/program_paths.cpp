@@ -7,6 +7,7 @@
 
 #include "model/command_words.hpp"
 #include "model/text/listing.hpp"
+#include "sim/app/cli/commands.hpp"
 #include "sim/os/file.hpp"
 
 namespace rejoin::app {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "model/text/listing.hpp"
+#include "sim/app/cli/commands.hpp"
 
 namespace rejoin::app {
 
