@@ -145,7 +145,7 @@ class Key:
             and (acknowledged(c) or (c["call"] > last and c["id"] in read["observed"]))]
         # NOT FOUND fits a delete, but also the loss of a write that was concurrent with it.
         if not values(read) and any(c["op"] == "write" for c in self.newest(read)):
-            proven = []
+            proven = [c for c in proven if c["call"] > last and c["id"] in read["observed"]]
         return ~self.outdated(read) & (YES if proven else MAYBE)
 
     def replacements(self):

@@ -177,13 +177,13 @@ class Oracle:
         """Whether the change may have replaced a version that had already been lost."""
         at_risk, rebalanced = self.circumstances.get(change["id"], (False, False))
         style, key = self.plan.store["replicate"], self.keys[name]
-        may_arrive_late = self.may_keep_hints or len(self.plan.gone) >= self.plan.replication
+        may_arrive_late = self.may_keep_hints or len(self.plan.departed) >= self.plan.replication
         if style == "quorum" and may_arrive_late and self.plan.rebalanced and not acknowledged(change):
             # A hint can deliver it to a new owner, long after the auditor's read. So can its last
             # try, if all owners are removed just after its client has given up.
             if any(change["id"] in read["observed"] for read in key.reads):
                 return True
-        if style == "quorum" and rebalanced and self.plan.cleans_up and self.plan.gone:
+        if style == "quorum" and rebalanced and self.plan.cleans_up and self.plan.departed:
             # Fewer copies than owners may all be those of former owners, which a cleanup drops.
             if 0 < sum(key.current(read) == YES for read in audits) < min(self.plan.replication, len(audits)):
                 return True
@@ -195,7 +195,7 @@ class Oracle:
             # So can a former owner. If it is one again at the end, it may have dropped the key meanwhile.
             dropped = {node for node, read in self.copies[name].items() if not read["observed"] and not values(read)}
             audits = [read for read in audits if self.owns(read["node"], name) == YES
-                      and not (read["node"] in dropped and change["op"] == "write" and self.plan.gone)]
+                      and not (read["node"] in dropped and change["op"] == "write" and self.plan.departed)]
         # Without a tombstone, NOT FOUND does not show that a delete is still held.
         return at_risk and all(key.current(read) != YES or self.is_blank(read) for read in audits)
 
@@ -234,7 +234,7 @@ class Oracle:
                   if not values(read) or self.owns(node, name) != NO]
         if (plan.emptied or plan.down) and traces and all(map(self.is_blank, traces)):
             lost |= MAYBE  # A deleted value may have come back, on an owner that is now gone.
-        if not self.shows_tombstones and plan.store["replicate"] == "quorum" and len(plan.gone) >= plan.replication:
+        if not self.shows_tombstones and plan.store["replicate"] == "quorum" and len(plan.departed) >= plan.replication:
             # Without versions, a late try of a write undoes a delete, unseen if the owners then go.
             lost |= MAYBE & known(key.changes[-1]["op"] == "delete" and any(
                 c["op"] == "write" and not has_one_try(c) for c in key.changes))

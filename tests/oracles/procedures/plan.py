@@ -33,11 +33,12 @@ class Plan:
         self.scenario = scenario
         self.store = scenario["x-store"]
         self.replication = cluster["replication"]
-        self.evicts = scenario["membership"]["remove-after"] != "never"
+        self.evicts = scenario["membership"]["remove-after"] != "never" and cluster["nodes"] > 1
         self.nodes = [f"node-{n}" for n in range(1, cluster["nodes"] + 1)]
         self.members = set(self.nodes[:cluster["initial-members"]])
         self.down = set()  # Members that stay down until a step starts them.
         self.gone = set()  # Nodes that have left or were removed, and still have their old disk.
+        self.departed = set()  # The same, and those that have been replaced since.
         self.unreplaced = set()  # Removed nodes whose partitions may not have moved yet.
         self.repaired = set()  # Nodes whose repair no later write or fault has outdated.
         self.now = 0.0  # A lower bound, since operations take an unknown time.
@@ -157,7 +158,7 @@ class Plan:
         elif kind == "crash":
             self.down |= nodes & self.members
         elif kind == "force-new-cluster":
-            self.gone |= self.members - nodes
+            self.depart(self.members - nodes)
             self.members, self.down, self.intact = set(nodes), set(), not self.gone & self.leaving
             self.begin_episode()
         elif kind == "leave":
@@ -190,3 +191,4 @@ class Plan:
         self.members -= nodes
         self.down -= nodes
         self.gone |= nodes
+        self.departed |= nodes
