@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/operator.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -213,7 +214,8 @@ void Episodes::add(const World& world, PartitionId partition, const Setback& set
   const auto is_same = [&setback](const Setback& each) {
     return each.kind == setback.kind && each.node == setback.node;
   };
-  if (std::ranges::none_of(episode.setbacks, is_same)) episode.setbacks.push_back(setback);
+  if (setback.kind == Setback::Kind::promotion || std::ranges::none_of(episode.setbacks, is_same))
+    episode.setbacks.push_back(setback);
 }
 
 void Episodes::end_if_agreed(const World& world, MonotonicTime at, PartitionId partition) {
@@ -241,6 +243,12 @@ void Episodes::end_if_repaired(const World& world, MonotonicTime at, PartitionId
   // After a rollback, logs may differ at one index and term, which no repair notices.
   if (std::ranges::count(episode.setbacks, Setback::Kind::rollback, &Setback::kind) != 0) return;
   const fact::InSyncChanged* const leadership = world.leadership_of(partition);
+  // A node that has caught up can fall behind again before its promotion takes effect.
+  const auto is_pending_promotion = [&](const Setback& each) {
+    return each.kind == Setback::Kind::promotion && at <= each.when.at + kPromotionTimeout &&
+           (leadership == nullptr || leadership->primary != each.node);
+  };
+  if (std::ranges::any_of(episode.setbacks, is_pending_promotion)) return;
   const auto is_whole = [&](NodeId owner) {
     const ShadowNode& node = world.node(owner);
     return node.up && node.member && !node.repairing.contains(partition) &&

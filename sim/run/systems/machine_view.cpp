@@ -36,6 +36,14 @@ std::optional<Duration> usual_round_trip(const Schedule& schedule, Purpose purpo
   return 2 * (one_way + network.weather.extra.max + schedule.host.service);
 }
 
+bool has_blocking_read_repair(const SyncOptions& sync) {
+  return std::ranges::any_of(sync.mechanisms, [](const auto& each) {
+    const Params& params = each.params;
+    return each.name == "read-repair" &&
+           (!params.has("mode") || params.get<std::string>("mode") == "blocking");
+  });
+}
+
 std::uint64_t preloaded_bytes(const Schedule& schedule) {
   constexpr std::uint64_t kRecordOverheadBytes = 128;
   return schedule.preload.keys.count * (schedule.preload.value_bytes + kRecordOverheadBytes);
@@ -325,8 +333,12 @@ std::optional<Duration> MachineView::time_to_serve(const Operation& operation) c
                                                  sync.mechanisms.size() / sync.fetches_in_flight);
     const Duration trip = usual_round_trip(schedule_, Purpose::repair).value_or(*round_trip_);
     const Duration queue = turns * (sync.retry_backoff + 4 * trip);
-    if (wait && sync.gate != GateMode::open &&
-        (operation.kind == OperationKind::read || schedule_.client.read_first))
+    const bool reads = operation.kind == OperationKind::read || schedule_.client.read_first;
+    // Each try starts the read again, so it must outlast the repair that the read waits for.
+    if (reads && has_blocking_read_repair(sync) &&
+        schedule_.client.try_timeout < trip + schedule_.disk.sync.max)
+      return std::nullopt;
+    if (wait && sync.gate != GateMode::open && reads)
       *wait += queue + time_to_copy() + sync.fetch_attempts * sync.fetch_timeout;
   } else if (!needs_.may_need_operator && healthy_owners(partition) >= needs_.owners) {
     wait = time_to_lead(partition);
