@@ -110,6 +110,12 @@ check: [replicas-converge]
         report = self.report("../tests/e2e/cluster/" + name)
         self.assertEqual((report["violations"], report["unmet"]), ([], []))
 
+    def test_a_promotion_that_takes_effect_late_may_lose_writes(self):
+        self.holds("found/late_promotion")
+
+    def test_a_try_that_is_shorter_than_its_read_repair_is_owed_no_answer(self):
+        self.holds("found/slow_read_repair")
+
     def test_a_verdict_about_one_incarnation_does_not_evict_the_next(self):
         self.holds("found/old_verdict")
 
