@@ -200,10 +200,7 @@ bool Draft::check_fields(const Datum& record, std::size_t at, const FieldRules& 
     const Datum& field = record.items()[i];
     const std::string_view name = bare_name(field);
     if (is_listed(rules.understood, name) || is_listed(rules.harmless, name)) continue;
-    if (name == kModelField || name == kParamsField || name == kInputField ||
-        name == kOutputField) {
-      continue;
-    }
+    if (is_any_of(name, {kModelField, kParamsField, kInputField, kOutputField})) continue;
     const auto [entry, is_new] = other_fields_.try_emplace(to_plain(field));
     std::string& nearest = entry->second;
     // Every name of one letter resembles every other.

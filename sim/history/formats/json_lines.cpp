@@ -238,10 +238,10 @@ bool JsonLinesReader::read_single(const Datum& record, const Datum& name, Op& op
   if (!draft_.read_function(op.direct ? Datum::text("read") : name, at_, "op", only, part)) {
     return false;
   }
+  if (const Datum* const key = given(record, "key")) only.key = *key;
+  const Datum* const output = given(record, "output");
   if (draft_.is_open(part)) {
-    if (const Datum* const key = given(record, "key")) only.key = *key;
     if (const Datum* const input = given(record, "input")) only.input = *input;
-    const Datum* const output = given(record, "output");
     if (output != nullptr && op.outcome == Outcome::ok) only.output = *output;
     return true;
   }
@@ -249,7 +249,6 @@ bool JsonLinesReader::read_single(const Datum& record, const Datum& name, Op& op
   if (only.function == "add" && model != nullptr && model->find_function("increment") != nullptr) {
     only.function = "increment";
   }
-  if (const Datum* const key = given(record, "key")) only.key = *key;
   if (part.model == nullptr && !is_about_logs(only.function)) {
     std::uint64_t& first = only.key.is_nil() ? first_keyless_ : first_keyed_;
     if (first == 0) first = op.call_line;
@@ -264,7 +263,7 @@ bool JsonLinesReader::read_single(const Datum& record, const Datum& name, Op& op
   if (only.function == "cas" && !is_pair(only.input)) {
     return fail_at("input", "the `input` of a cas must be [old, new]");
   }
-  if (const Datum* const output = given(record, "output")) keep_uncertain(op, *output, only);
+  if (output != nullptr) keep_uncertain(op, *output, only);
   return op.outcome != Outcome::ok || read_output(record, op, part);
 }
 

@@ -30,9 +30,7 @@ class Planner {
   Planner(const Imported& imported, const Choices& choices)
       : offsets_(imported.offsets), choices_(choices) {
     for (const Workload& each : Workloads::all()) {
-      auto at = by_rank_.begin();
-      while (at != by_rank_.end() && (*at)->rank <= each.rank) ++at;
-      by_rank_.insert(at, &each);
+      by_rank_.insert(std::ranges::upper_bound(by_rank_, each.rank, {}, &Workload::rank), &each);
     }
   }
 
@@ -100,11 +98,7 @@ class Planner {
           is_no_register ? model->invariant != "linearizable" : model->name == part.likely;
       return (may_split && takes_settings(*model) ? 2 : 0) + (is_likely ? 1 : 0);
     };
-    const Workload* best = fitting.front();
-    for (const Workload* const each : fitting) {
-      if (merit(each) > merit(best)) best = each;
-    }
-    return accept(*best, std::move(part), true);
+    return accept(**std::ranges::max_element(fitting, {}, merit), std::move(part), true);
   }
 
   // Such as the balances of a bank, which a register would report as values that nobody wrote.

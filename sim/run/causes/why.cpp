@@ -401,17 +401,16 @@ class Replica {
     for (const NodeId id : sources) {
       const Replica source(log_, write_, id, {start->at, start->event});
       if (!source.has()) continue;
-      if (source.has_record() &&
-          std::ranges::count(std::get<fact::RepairCompleted>(end->fact).pulled_from, id) == 0) {
+      if (!source.has_record()) {
+        reason = ": " + to_name(id) + " " + source.no_tombstone();
+      } else if (std::ranges::count(std::get<fact::RepairCompleted>(end->fact).pulled_from, id) ==
+                 0) {
         reason = ": " + to_name(id) + " had it, but " + why_not_fetched(log_, *start, write_.key);
-        continue;
-      }
-      if (source.has_record()) {
+      } else {
         return ended + " did not bring it: " + to_name(id) + " had it, but `" +
                std::get<fact::RepairStarted>(start->fact).mechanism +
                "` ended its exchange without storing it here";
       }
-      reason = ": " + to_name(id) + " " + source.no_tombstone();
     }
     return ended + " did not bring it" + (sources.empty() ? "" : reason);
   }
@@ -562,8 +561,7 @@ ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
   // No repair can bring a write that nobody has.
   const bool is_held = std::ranges::any_of(
       log.copies(write.key), [&](const auto& each) { return holds(each.first, now); });
-  const bool is_of_node =
-      !violation.node.is_none() && !why::Replica(log, write, violation.node, now).has();
+  const bool is_of_node = !violation.node.is_none() && !holds(violation.node, now);
   for (const auto& [id, node] : log.world().nodes()) {
     const why::Replica replica(log, write, id, now);
     const bool matters = is_of_node ? id == violation.node

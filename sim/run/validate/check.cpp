@@ -87,8 +87,6 @@ class Checker {
     const InvariantSpec* spec = Invariants::find(name);
     if (spec == nullptr) return;  // told above
     const Params defaults = default_params(spec->params);
-    std::set<std::string> unknown;
-    for (const auto& [param, value] : params.all()) unknown.insert(param);
     std::set<std::string> declared;
     for (const ParamSpec& param : spec->params) declared.insert(normal_name(param.name));
     for (const std::string& called : declared) {
@@ -99,9 +97,10 @@ class Checker {
       } else if (usual != defaults.all().end() && given->second.index() != usual->second.index()) {
         complain("the parameter " + called + " of " + name + " has the wrong type");
       }
-      unknown.erase(called);
     }
-    for (const std::string& param : unknown) complain(name + " has no parameter " + param);
+    for (const auto& [param, value] : params.all()) {
+      if (!declared.contains(param)) complain(name + " has no parameter " + param);
+    }
   }
 
   void check_step(std::size_t s) {

@@ -129,7 +129,6 @@ class Finder {
     Hold hold{};
     StepTime from{};
     std::vector<StepTime> ends{};  // of its own, whichever is first; empty: it goes on
-    bool for_good = false;         // it has no end of its own
     Duration over_by{};
   };
 
@@ -292,7 +291,7 @@ class Finder {
     std::map<std::string, std::vector<Held>> things;
     starts_.clear();
     if (is_node(host) && host.value > founder_count(schedule_)) {
-      things["process"].push_back({.hold = Hold::kills, .for_good = true});
+      things["process"].push_back({.hold = Hold::kills});
     }
     for (const Stated& stated : stated_) {
       ++looks_;
@@ -335,7 +334,6 @@ class Finder {
     const auto ends = ends_.find(step.label);
     if (ends != ends_.end())
       out.ends.insert(out.ends.end(), ends->second.begin(), ends->second.end());
-    out.for_good = out.ends.empty();
     return out;
   }
 
@@ -371,7 +369,7 @@ class Finder {
   static std::optional<In> state_of(const Held& held) {
     switch (held.hold) {
       case Hold::kills:
-        return held.for_good ? In::dead_for_good : In::dead;
+        return held.ends.empty() ? In::dead_for_good : In::dead;
       case Hold::cycles:
         return In::cycling;
       case Hold::stills:
@@ -429,7 +427,7 @@ class Finder {
     std::string out = held.from.is_known() ? "from " + at_text(held.from) : "from then";
     const StepTime* first = nullptr;
     std::vector<StepTime> ends = held.ends;
-    if (held.hold == Hold::kills && held.for_good) {
+    if (held.hold == Hold::kills && held.ends.empty()) {
       ends.insert(ends.end(), starts_.begin(), starts_.end());
     }
     for (const StepTime& end : ends) {

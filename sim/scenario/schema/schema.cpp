@@ -436,11 +436,8 @@ Json step(const Vocabulary& vocabulary, Types& types) {
   exclude(ScheduleReader::kOperateOptions, not_operations);
   exclude(ScheduleReader::kWorkloadOptions, not_asking);
   exclude(ScheduleReader::kFaultOptions, not_faults);
-  for (const auto& key : ScheduleReader::kRunOptions) {
-    std::vector<std::string> others = actions;
-    std::erase(others, "run");
-    out["dependencies"][std::string(key.name)] = {{"not", required_any(others)}};
-  }
+  std::erase(actions, "run");
+  exclude(ScheduleReader::kRunOptions, actions);
   std::erase(not_operations, "run");
   out["dependencies"]["expect"] = {{"not", required_any(not_operations)}};
   out["dependencies"]["for"] = {{"not", required_any(not_lasting)}};
@@ -528,8 +525,8 @@ std::string json_schema(const Vocabulary& vocabulary) {
   const Properties options = fields_of("", vocabulary, types);
   // They stand after the keys that say what the file is.
   Properties keys = with_rows(ScheduleReader::kFile, types);
-  const auto is_topology = [](const auto& key) { return key.first == "topology"; };
-  keys.insert(std::find_if(keys.begin(), keys.end(), is_topology), options.begin(), options.end());
+  keys.insert(std::ranges::find(keys, "topology", &Properties::value_type::first), options.begin(),
+              options.end());
 
   Json out = {{"$schema", "http://json-schema.org/draft-07/schema#"},
               {"title", "rejoin scenario"},
