@@ -10,6 +10,10 @@ namespace rejoin::sim {
 
 namespace {
 
+bool is_promotion(const Setback& setback) {
+  return setback.kind == Setback::Kind::promotion;
+}
+
 bool is_being_copied(const World& world, PartitionId partition) {
   return std::ranges::any_of(world.map().owners_of(partition), [&](NodeId owner) {
     return world.node(owner).repairing.contains(partition);
@@ -210,18 +214,20 @@ void Episodes::add(const World& world, PartitionId partition, const Setback& set
     episodes.push_back({.replicas = owners.size(), .repaired = {owners.begin(), owners.end()}});
   }
   Episode& episode = episodes.back();
+  if (is_promotion(setback)) return episode.setbacks.push_back(setback);  // It needs no repair.
   episode.repaired.erase(setback.node);
   const auto is_same = [&setback](const Setback& each) {
     return each.kind == setback.kind && each.node == setback.node;
   };
-  if (setback.kind == Setback::Kind::promotion || std::ranges::none_of(episode.setbacks, is_same))
-    episode.setbacks.push_back(setback);
+  if (std::ranges::none_of(episode.setbacks, is_same)) episode.setbacks.push_back(setback);
 }
 
 void Episodes::end_if_agreed(const World& world, MonotonicTime at, PartitionId partition) {
-  if (!open_.contains(partition) || world.has_primaries()) return;
+  if (!open_.contains(partition)) return;
   Episode& episode = all_.at(partition).back();
-  if (at < episode.next_comparison) return;
+  if (std::ranges::any_of(episode.setbacks, is_promotion))
+    end_if_repaired(world, at - 1ns, partition);
+  if (world.has_primaries() || at < episode.next_comparison) return;
   episode.next_comparison = at + 100ms;  // A comparison visits every key.
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
   const auto is_repaired = [&episode](NodeId owner) { return episode.repaired.contains(owner); };
@@ -243,12 +249,11 @@ void Episodes::end_if_repaired(const World& world, MonotonicTime at, PartitionId
   // After a rollback, logs may differ at one index and term, which no repair notices.
   if (std::ranges::count(episode.setbacks, Setback::Kind::rollback, &Setback::kind) != 0) return;
   const fact::InSyncChanged* const leadership = world.leadership_of(partition);
-  // A node that has caught up can fall behind again before its promotion takes effect.
-  const auto is_pending_promotion = [&](const Setback& each) {
-    return each.kind == Setback::Kind::promotion && at <= each.when.at + kPromotionTimeout &&
-           (leadership == nullptr || leadership->primary != each.node);
+  // A node that is in sync can fall behind before its promotion takes effect.
+  const auto may_be_pending = [at](const Setback& each) {
+    return is_promotion(each) && at <= each.when.at + kPromotionTimeout;
   };
-  if (std::ranges::any_of(episode.setbacks, is_pending_promotion)) return;
+  if (std::ranges::any_of(episode.setbacks, may_be_pending)) return;
   const auto is_whole = [&](NodeId owner) {
     const ShadowNode& node = world.node(owner);
     return node.up && node.member && !node.repairing.contains(partition) &&

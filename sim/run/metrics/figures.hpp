@@ -41,8 +41,7 @@ class Latencies {
 //   nearest rank over the answered (refusals left out). A write is whatever changes a key.
 // - operations; failed_operations: refused or given up.
 // - operations_per_s: answered ones, from the first invocation until the last one ended; rounded to
-// the
-//   nearest; none when that is no time.
+//   the nearest; none when that is no time.
 // - unavailable_ns: time in which at least one operation had been open for more than kSlow or was
 //   going to fail, and the time between consecutive failures of one client in one step.
 class ClientFigures {

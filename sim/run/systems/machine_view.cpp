@@ -334,8 +334,11 @@ std::optional<Duration> MachineView::time_to_serve(const Operation& operation) c
     const Duration trip = usual_round_trip(schedule_, Purpose::repair).value_or(*round_trip_);
     const Duration queue = turns * (sync.retry_backoff + 4 * trip);
     const bool reads = operation.kind == OperationKind::read || schedule_.client.read_first;
+    const Consistency level =
+        operation.kind == OperationKind::read ? operation.level : schedule_.client.read;
     // Each try starts the read again, so it must outlast the repair that the read waits for.
-    if (reads && has_blocking_read_repair(sync) &&
+    if (reads && replicas_needed(level, world_.copies_wanted()) > 1 &&
+        has_blocking_read_repair(sync) &&
         schedule_.client.try_timeout < trip + schedule_.disk.sync.max)
       return std::nullopt;
     if (wait && sync.gate != GateMode::open && reads)

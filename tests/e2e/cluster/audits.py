@@ -113,6 +113,15 @@ check: [replicas-converge]
     def test_a_promotion_that_takes_effect_late_may_lose_writes(self):
         self.holds("found/late_promotion")
 
+    def test_a_promotion_does_not_withdraw_the_guarantee_of_a_much_later_write(self):
+        for step in "wait: true", "restart: node-2":
+            report = self.passing(f"""
+cluster: {{ partitions: 1 }}
+replicate: {{ primary: {{ min-in-sync: 2 }} }}
+timeline: [write: a, {{ at: 5s, promote: node-2 }}, {{ at: 15s, {step} }}, {{ at: 40s, write: b }}]
+""")
+            self.assertIn("from 5.000s to ", report["scope"]["withdrawn"]["acknowledged-writes-survive"]["why"])
+
     def test_a_try_that_is_shorter_than_its_read_repair_is_owed_no_answer(self):
         self.holds("found/slow_read_repair")
 
