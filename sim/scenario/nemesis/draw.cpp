@@ -416,10 +416,9 @@ class Drawer {
         (hit.roving == 0 || nemesis_.mode != Nemesis::Mode::bounded))
       add_aimed({label, params, strike.at, strike.at + *lasts}, strike);
     Tree step = step_of(label, fault.mark, strike.at, fault.plugin->name, std::move(params), lasts);
-    // Epochs count the founding voters; only the run knows whether one was removed since. A fault
-    // that is followed by a wipe is not withheld, because that wipe would strike all the same.
+    // Epochs count the founding voters; only the run knows whether one was removed since.
     if (nemesis_.mode == Nemesis::Mode::bounded && capabilities_of(schedule_).reports_members &&
-        spec.after != NemesisSpec::After::wipe && destroys(fault, values)) {
+        destroys(fault, values)) {
       step.set("if-tolerated", make_scalar("true", fault.mark));
     }
     if (!fault.when) {

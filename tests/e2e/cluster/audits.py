@@ -122,6 +122,17 @@ timeline: [write: a, {{ at: 5s, promote: node-2 }}, {{ at: 15s, {step} }}, {{ at
 """)
             self.assertIn("from 5.000s to ", report["scope"]["withdrawn"]["acknowledged-writes-survive"]["why"])
 
+    def test_a_bounded_nemesis_does_not_let_the_disk_of_a_needed_voter_lie(self):
+        def lies(eviction):
+            return sum(self.report(f"""
+membership: {{ interval: 500ms, timeout: 200ms, remove-after: {eviction} }}
+timeline: [{{ at: 1s, loss: {{ share: 100%, from: node-3 }} }}, workload: {{ keys: a, for: 1m, think: 500ms }}]
+nemesis: {{ faults: {{ lost-sync: {{ target: node-1, file: any, share: 100% }} }} }}
+""", f"seed={seed}")["injected"].get("lost-sync", 0) for seed in range(1, 9))
+
+        self.assertGreater(lies("never"), 0)
+        self.assertEqual(lies("0s"), 0)
+
     def test_a_try_that_is_shorter_than_its_read_repair_is_owed_no_answer(self):
         self.holds("found/slow_read_repair")
 
