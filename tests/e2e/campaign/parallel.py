@@ -37,8 +37,10 @@ class Parallel(Case):
         self.rejoin(0, "init", "store")
         (self.folder / "mixed.yaml").write_text("format: 1\ntimeline: [write: key-1]\n")
         words = ["compare", "mixed.yaml", "--sync=merkle", "--system={ handler: python3 store/node.py }",
-                 "--seeds=2", "--out=json=-"]
-        self.assertEqual(self.rejoin(0, *words, "--on=parallel"), self.rejoin(0, *words))
+                 "--seeds=2"]
+        self.rejoin(0, *words, "--out=json=here.json")
+        self.rejoin(0, *words, "--out=json=there.json", "--on=parallel")
+        self.assertEqual((self.folder / "here.json").read_text(), (self.folder / "there.json").read_text())
 
     def test_a_system_of_others(self):
         self.rejoin(0, "init", "store")
