@@ -184,9 +184,8 @@ void Coordinator::Impl::forget_repair(const RequestId& id) {
 // timer.
 void Coordinator::Impl::end_repairs() {
   while (!repairs_end.empty() && repairs_end.begin()->first <= env.now()) {
-    const RequestId id = repairs_end.begin()->second;
+    repairs_under_way.erase(repairs_end.begin()->second);
     repairs_end.erase(repairs_end.begin());
-    repairs_under_way.erase(id);
   }
   arm_repairs();
 }

@@ -11,15 +11,11 @@ namespace rejoin::reconcile {
 namespace {
 
 bool ascend_within(const std::vector<Key>& keys, const KeyRange& range) {
-  const bool ascend =
-      std::adjacent_find(keys.begin(), keys.end(), std::greater_equal<>()) == keys.end();
+  const bool ascend = std::ranges::adjacent_find(keys, std::greater_equal<>()) == keys.end();
   return ascend && (keys.empty() || (range.contains(keys.front()) && range.contains(keys.back())));
 }
 
 // Both ascend.
-bool all_among(const std::vector<Key>& keys, const std::vector<Key>& others) {
-  return std::includes(others.begin(), others.end(), keys.begin(), keys.end());
-}
 bool none_among(const std::vector<Key>& keys, const std::vector<Key>& others) {
   return std::none_of(keys.begin(), keys.end(), [&others](const Key& key) {
     return std::binary_search(others.begin(), others.end(), key);
@@ -35,18 +31,18 @@ std::optional<Refusal> problem(const DigestListRequest& request, const DigestLis
       return Refusal::bad_bounds;
     }
     range.last = answer.covered;
-    const auto has = [&answer](const std::vector<Key>& keys) {
-      return std::binary_search(keys.begin(), keys.end(), *answer.covered);
-    };
     // Each answer settles a key that is there: they cannot go on for ever. Unsorted lists are
     // refused below.
-    if (!has(sent) && !has(answer.extra)) return Refusal::bad_bounds;
+    if (!std::ranges::binary_search(sent, *answer.covered) &&
+        !std::ranges::binary_search(answer.extra, *answer.covered))
+      return Refusal::bad_bounds;
   }
   for (const auto* keys : {&answer.extra, &answer.absent, &answer.different}) {
     if (!ascend_within(*keys, range)) return Refusal::bad_keys;
   }
   if (answer.extra.size() > sent.size() + kAnswerExtra) return Refusal::bad_counts;
-  if (!all_among(answer.absent, sent) || !all_among(answer.different, sent)) {
+  if (!std::ranges::includes(sent, answer.absent) ||
+      !std::ranges::includes(sent, answer.different)) {
     return Refusal::bad_keys;
   }
   if (!none_among(answer.extra, sent) || !none_among(answer.absent, answer.different)) {

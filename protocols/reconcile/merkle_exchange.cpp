@@ -12,8 +12,7 @@ namespace {
 
 // What a part holds by digests, and whether its columns agree on it.
 std::optional<Refusal> check_digests(const MerkleAnswer& answer, std::size_t fanout) {
-  const auto nodes = static_cast<std::size_t>(
-      std::count(answer.forms.begin(), answer.forms.end(), std::uint64_t{0}));
+  const auto nodes = static_cast<std::size_t>(std::ranges::count(answer.forms, std::uint64_t{0}));
   const std::size_t children = nodes * fanout;
   if (answer.present.size() != (children + 7) / 8) return Refusal::bad_counts;
   std::size_t present = 0;
@@ -109,9 +108,7 @@ std::vector<MerkleRequest> MerkleExchange::resend() {
   std::vector<MerkleRequest> out;
   for (auto& [number, asked] : open_) {
     ++asked.request.attempt;
-    MerkleRequest request = std::move(asked.request);
-    asked = {};
-    asked.request = std::move(request);
+    asked.request = std::exchange(asked, {}).request;
     out.push_back(asked.request);
   }
   return out;
@@ -175,8 +172,7 @@ void MerkleExchange::take_part(Asked& asked, const MerkleAnswer& answer) const {
     }
   }
   std::size_t present = 0;
-  const auto nodes = static_cast<std::size_t>(
-      std::count(answer.forms.begin(), answer.forms.end(), std::uint64_t{0}));
+  const auto nodes = static_cast<std::size_t>(std::ranges::count(answer.forms, std::uint64_t{0}));
   for (std::size_t child = 0; child < nodes * shape_.fanout; ++child) {
     const bool here = (answer.present[child / 8] >> child % 8 & 1U) != 0;
     asked.digests.push_back(here ? SetDigest(hash_at(answer.digests, present++)) : SetDigest());

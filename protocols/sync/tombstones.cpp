@@ -19,16 +19,9 @@ std::uint64_t print_of(const Record& record) {
 }  // namespace
 
 bool TombstoneKeeper::collects() const {
-  switch (context_.store.options().tombstones) {
-    case TombstoneRule::keep:
-    case TombstoneRule::none:
-      return false;
-    case TombstoneRule::grace:
-    case TombstoneRule::after_repair:
-    case TombstoneRule::all_ack:
-      return context_.store.options().versions != VersionScheme::none;
-  }
-  return false;
+  const StoreOptions& options = context_.store.options();
+  return options.tombstones != TombstoneRule::keep && options.tombstones != TombstoneRule::none &&
+         options.versions != VersionScheme::none;
 }
 
 Duration TombstoneKeeper::delay() const {
@@ -98,11 +91,9 @@ void TombstoneKeeper::on_met(PartitionId partition, NodeId owner, MonotonicTime 
 }
 
 std::vector<NodeId> TombstoneKeeper::other_owners(PartitionId partition) const {
-  std::vector<NodeId> out;
-  if (partition.value >= context_.map().partition_count()) return out;
-  for (const NodeId owner : context_.map().owners_of(partition)) {
-    if (owner != context_.self) out.push_back(owner);
-  }
+  if (partition.value >= context_.map().partition_count()) return {};
+  std::vector<NodeId> out = context_.map().owners_of(partition);
+  std::erase(out, context_.self);
   return out;
 }
 

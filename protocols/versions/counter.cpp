@@ -61,18 +61,16 @@ Value change(const Change& change) {
 
 Value show(const Value& bytes) {
   std::uint64_t sum = 0;
-  const std::optional<State> state = state_of(bytes);
-  if (!state) return "0";
-  for (const auto& [client, sums] : state->by_client) sum += sums.up - sums.down;
+  const State state = state_of(bytes).value_or(State{});
+  for (const auto& [client, sums] : state.by_client) sum += sums.up - sums.down;
   return std::to_string(static_cast<std::int64_t>(sum));
 }
 
 // The last of each client: it contains those before.
 std::vector<RequestId> origins(const Value& bytes) {
   std::vector<RequestId> out;
-  const std::optional<State> state = state_of(bytes);
-  if (!state) return out;
-  for (const auto& [client, sums] : state->by_client) {
+  const State state = state_of(bytes).value_or(State{});
+  for (const auto& [client, sums] : state.by_client) {
     out.push_back({.client = ClientId(client), .n = sums.as_of});
   }
   return out;

@@ -50,10 +50,8 @@ void drop_deleted_tries(Siblings& siblings, const VersionVector& clock) {
   if (!std::ranges::all_of(siblings, is_deleted)) std::erase_if(siblings, is_deleted);
 }
 
-const Sibling* find_dot(const Siblings& siblings, const Dot& dot) {
-  const auto at = std::find_if(siblings.begin(), siblings.end(),
-                               [&dot](const Sibling& each) { return each.dot == dot; });
-  return at == siblings.end() ? nullptr : &*at;
+bool has_dot(const Siblings& siblings, const Dot& dot) {
+  return std::ranges::find(siblings, dot, &Sibling::dot) != siblings.end();
 }
 
 // Whom the resolver leaves in the shade, and the one it shows; none when it shows all.
@@ -75,8 +73,7 @@ std::vector<Loss> newly_hidden(const VersionRules& rules, const Record* mine,
   if (mine == nullptr || out.empty()) return out;
   const std::vector<Loss> before = hidden(rules, siblings_of(*mine));
   std::erase_if(out, [&before](const Loss& each) {
-    return std::any_of(before.begin(), before.end(),
-                       [&each](const Loss& known) { return known.lost == each.lost; });
+    return std::ranges::find(before, each.lost, &Loss::lost) != before.end();
   });
   return out;
 }
@@ -104,13 +101,10 @@ Siblings unreplaced(const Record& mine, const Record& theirs) {
   const Siblings there = siblings_of(theirs);
   Siblings out;
   for (const Sibling& each : here) {
-    const bool kept = find_dot(there, each.dot) != nullptr || !clock_of(theirs).covers(each.dot);
-    if (kept) out.push_back(each);
+    if (has_dot(there, each.dot) || !clock_of(theirs).covers(each.dot)) out.push_back(each);
   }
   for (const Sibling& each : there) {
-    if (find_dot(here, each.dot) == nullptr && !clock_of(mine).covers(each.dot)) {
-      out.push_back(each);
-    }
+    if (!has_dot(here, each.dot) && !clock_of(mine).covers(each.dot)) out.push_back(each);
   }
   return out;
 }
@@ -172,9 +166,8 @@ Merged merge(const VersionRules& rules, const Record* mine, const Record& theirs
   if (mine == nullptr) return {.record = theirs, .changed = true, .lost = {}};
   if (rules.conflict->join != nullptr) return merge_states(rules, *mine, theirs);
   if (tracks_causality(rules.scheme)) return merge_causal(rules, *mine, theirs);
-  if (orders_totally(rules.scheme)) {
-    if (!is_newer(theirs, *mine)) return {.record = *mine, .changed = false, .lost = {}};
-    return {.record = theirs, .changed = true, .lost = {}};
+  if (orders_totally(rules.scheme) && !is_newer(theirs, *mine)) {
+    return {.record = *mine, .changed = false, .lost = {}};
   }
   return {.record = theirs, .changed = true, .lost = {}};
 }
@@ -206,8 +199,7 @@ Merged update(const VersionRules& rules, const Key& key, const Record* mine,
                       .dot = rules.scheme == VersionScheme::dvv ? dot : Dot{}});
   drop_deleted_tries(siblings, clock);
   put_in_order(siblings);
-  Merged merged{.record = {}, .changed = true, .lost = {}};
-  merged.lost = newly_hidden(rules, mine, siblings);
+  Merged merged{.record = {}, .changed = true, .lost = newly_hidden(rules, mine, siblings)};
   merged.record = record_of(key, std::move(siblings), std::move(clock));
   return merged;
 }

@@ -56,9 +56,8 @@ Value change(const Change& change) {
   if (change.kind == OperationKind::add) {
     state.added[{change.request.client.value, change.request.n}] = change.text;
   } else {
-    const std::optional<State> seen = state_of(change.seen);
-    if (!seen) return bytes_of(state);
-    for (const auto& [request, element] : seen->added) {
+    const State seen = state_of(change.seen).value_or(State{});
+    for (const auto& [request, element] : seen.added) {
       if (element == change.text) state.removed[request] = true;
     }
   }
@@ -67,11 +66,9 @@ Value change(const Change& change) {
 
 // `a, b, c`, each element once.
 Value show(const Value& bytes) {
-  const std::optional<State> state = state_of(bytes);
+  const State state = state_of(bytes).value_or(State{});
   std::set<Value> elements;
-  if (state) {
-    for (const auto& [request, element] : state->added) elements.insert(element);
-  }
+  for (const auto& [request, element] : state.added) elements.insert(element);
   Value out;
   for (const Value& element : elements) out += (out.empty() ? "" : ", ") + element;
   return out;
@@ -79,9 +76,8 @@ Value show(const Value& bytes) {
 
 std::vector<RequestId> origins(const Value& bytes) {
   std::vector<RequestId> out;
-  const std::optional<State> state = state_of(bytes);
-  if (!state) return out;
-  for (const auto& [request, element] : state->added) {
+  const State state = state_of(bytes).value_or(State{});
+  for (const auto& [request, element] : state.added) {
     out.push_back({.client = ClientId(request.client), .n = request.n});
   }
   return out;

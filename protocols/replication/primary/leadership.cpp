@@ -123,12 +123,9 @@ class Decision {
     const bool is_last_live = in_.live.contains(next_.last);
     Holders last = is_last_live ? Holders{in_.registered.at(next_.last)} : Holders{};
     if (settings_.failover == Failover::none) return last;
-    if (settings_.elects_any_replica()) {
-      Holders out = live_owners();
-      return out.empty() ? last : out;
-    }
-    const Holders& safe = next_.in_sync.empty() ? next_.eligible : next_.in_sync;
     Holders out = live_owners();
+    if (settings_.elects_any_replica()) return out.empty() ? last : out;
+    const Holders& safe = next_.in_sync.empty() ? next_.eligible : next_.in_sync;
     std::erase_if(out, [&](const Holder& each) { return find_holder(safe, each.node) == nullptr; });
     // A former owner may be the only one with all entries. One that is leaving must not take
     // writes, because its removal may already be under way.
