@@ -310,8 +310,10 @@ void StepAudit::check_reads() {
     const auto* const answer = std::get_if<ReadIndexResponse>(&each.message);
     if (answer == nullptr) continue;
     const auto& [number, arrived] = read_arrivals_[answer->read.client];
-    bus_.audit(!confirmed.is_none() && answer->index >= was_.commit &&
-                   (number != answer->read.n || confirmed >= arrived),
+    // The step may have added a voter after it answered, and the new quorum may lag behind.
+    const Stamp latest = std::max(was_.quorum_stamp, core_.quorum_stamp_);
+    bus_.audit(!latest.is_none() && answer->index >= std::max(was_.commit, core_.term_start_) &&
+                   (number != answer->read.n || latest >= arrived),
                "a read index is the commit index of a leader that was confirmed after the request");
   }
   if (confirmed.is_none()) return;

@@ -25,6 +25,7 @@ void StepAudit::remember() {
           .election_since = core_.election_since_,
           .campaign = core_.campaign_attempt_,
           .round = core_.round_,
+          .quorum_stamp = core_.quorum_stamp_,
           .transfer_to = core_.transfer_to_,
           .transfer_until = core_.transfer_until_,
           .has_leader = core_.leader_.has_value(),

@@ -38,6 +38,7 @@ class StepAudit {
     MonotonicTime election_since{};
     std::uint32_t campaign = 0;
     std::uint64_t round = 0;
+    Stamp quorum_stamp;
     NodeId transfer_to;
     MonotonicTime transfer_until{};
     bool has_leader = false;

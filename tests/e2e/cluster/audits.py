@@ -110,6 +110,9 @@ check: [replicas-converge]
         report = self.report("../tests/e2e/cluster/" + name)
         self.assertEqual((report["violations"], report["unmet"]), ([], []))
 
+    def test_a_leader_may_answer_a_read_and_add_a_voter_in_one_step(self):
+        self.holds("found/read_before_new_voter")
+
     def test_a_promotion_that_takes_effect_late_may_lose_writes(self):
         self.holds("found/late_promotion")
 

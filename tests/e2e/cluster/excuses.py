@@ -116,6 +116,15 @@ timeline:
         self.assertIn("in-sync-replicas-complete", self.passing(scenario)["scope"]["withdrawn"])
         self.assert_found(SURVIVE, "key-5", self.run_with(DROPS, scenario))
 
+    def test_a_promotion_excuses_no_much_later_loss(self):
+        scenario = """
+cluster: { partitions: 1 }
+replicate: { primary: { min-in-sync: 2 } }
+timeline: [write: a, { at: 5s, promote: node-2 }, { at: 60s, write: key-5 }]
+"""
+        self.passing(scenario)
+        self.assert_found(SURVIVE, "key-5", self.run_with(DROPS, scenario))
+
     def test_a_clock_that_was_wrong_before_the_first_write_of_a_key_excuses_nothing(self):
         for hosts, error in ("client-2", "+1h }, for: 1s"), ("[nodes, clients]", "-1h }, for: 70s"):
             steps = f"{{ at: 1s, clock-offset: {{ target: {hosts}, by: {error} }}, {{ at: 1500ms, write: b, client: client-2 }}"
@@ -162,6 +171,16 @@ class Others(Planted):
         for report in failed:
             self.assertEqual(report["violations"][0]["code"], "false-corruption")
             self.assertNotIn("majority-lost", report["scope"]["excused"])
+
+    def test_an_earlier_quorum_does_not_confirm_a_later_read(self):
+        scenario = """
+cluster: { partitions: 1, prefer-primary: node-1 }
+replicate: { raft: { follower-reads: true } }
+timeline: [{ at: 5s, write: a }, { after: 1s, read: { key: a, via: node-2 } }]
+limits: { audit: true }
+"""
+        self.passing(scenario)
+        self.assertIn("confirmed after the request", str(self.run_with("raft-read-unconfirmed", scenario)["violations"]))
 
     def test_a_value_is_excused_only_if_the_deleter_had_not_read_it(self):
         scenario = f"""{QUORUM}
