@@ -102,7 +102,7 @@ void Episodes::absorb(const World& world, FactTime now, NodeId node, const Fact&
       add(world, {Kind::eviction, removed->node, now});
   } else if (const auto* fault = std::get_if<fact::FaultInjected>(&fact)) {
     for (const NodeId target : fault->nodes) {
-      if (fault->traits.promotes) add(world, {Kind::promotion, target, now});
+      if (fault->traits.promotes) add(world, promotions_[target] = {Kind::promotion, target, now});
       if (fault->traits.founds_cluster) add(world, {Kind::rollback, target, now});
     }
   } else if (const auto* opened = std::get_if<fact::GateOpened>(&fact)) {
@@ -115,6 +115,10 @@ void Episodes::absorb(const World& world, FactTime now, NodeId node, const Fact&
   } else if (std::exchange(epoch_, world.map().epoch) != world.map().epoch) {
     if (const auto* applied = std::get_if<fact::MapApplied>(&fact))
       absorb_map(world, now, *applied);
+    // An order also applies to the partitions that its node gains before it expires.
+    for (const auto& [target, promotion] : promotions_) {
+      if (now.at <= promotion.when.at + kPromotionTimeout) add(world, promotion);
+    }
     for (auto next = open_.begin(); next != open_.end();) end_if_repaired(world, now.at, *next++);
   } else if (is_any<fact::MapApplied>(fact) && !world.has_primaries()) {
     for (PartitionId p(0); p.value < world.partition_count(); p = p.next()) {

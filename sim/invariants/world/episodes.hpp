@@ -76,6 +76,7 @@ class Episodes {
   std::set<PartitionId> open_;
   std::set<NodeId> damaged_;                 // on disks that they have not read since
   std::set<NodeId> starting_;                // that have not said yet what they recovered
+  std::map<NodeId, Setback> promotions_;     // the last of each node
   Epoch epoch_;                              // of the map
   std::shared_ptr<const PartitionMap> map_;  // the newest
 };

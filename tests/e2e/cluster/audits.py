@@ -136,6 +136,16 @@ nemesis: {{ faults: {{ lost-sync: {{ target: node-1, file: any, share: 100% }} }
         self.assertGreater(lies("never"), 0)
         self.assertEqual(lies("0s"), 0)
 
+    def test_a_promotion_covers_the_partitions_that_its_node_gains_before_it_expires(self):
+        for time, partitions in ("6s", 4), ("40s", 2):
+            report = self.passing(f"""
+cluster: {{ nodes: 4, partitions: 4 }}
+replicate: {{ primary: {{ min-in-sync: 2 }} }}
+membership: {{ remove-after: 2s, interval: 400ms, timeout: 150ms }}
+timeline: [write: a1..a40, {{ at: 5s, promote: node-4 }}, {{ at: {time}, crash: node-1 }}, {{ after: 14s, read: a1 }}]
+""")
+            self.assertIn(f"in {partitions} partitions", report["scope"]["withdrawn"]["acknowledged-writes-survive"]["why"])
+
     def test_a_try_that_is_shorter_than_its_read_repair_is_owed_no_answer(self):
         self.holds("found/slow_read_repair")
 
