@@ -40,11 +40,12 @@ const trim = (text: string): string =>
     ? Number(text).toLocaleString('en-US')
     : text.replace(/(\.\d*?)0+$/, '$1').replace(/\.$/, '');
 
-/** A metric by its name or unit: *_ns is a duration, *bytes a size. */
+/** A metric by its name or unit: *_ns is a duration, *bytes a size, *_ppm a share. */
 export function metric(name: string, value: number | null | undefined): string {
   if (value === null || value === undefined) return 'never';
   if (/_ns$|^ns$/.test(name)) return duration(value);
   if (/bytes$/.test(name)) return bytes(value);
+  if (/_ppm$/.test(name)) return `${(value / 10_000).toFixed(1)}%`;
   return count(value);
 }
 
