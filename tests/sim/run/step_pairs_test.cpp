@@ -46,6 +46,12 @@ struct Subject {
 std::vector<Subject> subjects() {
   std::vector<Subject> out{
       {"write", test::operate(OperationKind::write, {"key-1"})},
+      {"delete", test::operate(OperationKind::remove, {"key-1"})},
+      {"read", test::operate(OperationKind::read, {"key-1"})},
+      {"workload", schedule_of("timeline: [workload: { keys: key-1, operations: 2 }]")
+                       .value_or(Schedule{})
+                       .timeline.at(0)
+                       .action},
       {"direct read", test::direct_read("key-1", kVictim)},
   };
   for (const FaultSpec& fault : Faults::all()) {
