@@ -2,9 +2,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <exception>
 #include <filesystem>
 #include <new>
@@ -125,8 +127,11 @@ int main(int argc, char** argv) {
     code = report_exception();
   }
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
+    // The stream does not keep the cause of an earlier failure, so another write has to show it.
+    const bool fails_again = std::fputc('\n', stdout) == EOF || std::fflush(stdout) != 0;
+    const std::string cause = fails_again ? std::strerror(errno) : "a part of it was lost";
     rejoin::app::print_error(
-        rejoin::app::error_text("standard output cannot be written", "is its disk full?"));
+        rejoin::app::error_text("standard output cannot be written: " + cause));
     code = code_of(ExitStatus::own_failure);
   }
   return code;

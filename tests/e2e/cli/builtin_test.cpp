@@ -201,7 +201,7 @@ TEST_CASE("a name that is unknown or fits several files is answered with those t
 TEST_CASE("what cannot be written says so in one line") {
   const Elsewhere elsewhere;
   const Finished full = elsewhere.types("rejoin list scenarios t0-t5 > /dev/full");
-  CHECK(full.err == "error: standard output cannot be written\n  hint: is its disk full?\n");
+  CHECK(full.err == "error: standard output cannot be written: No space left on device\n");
   CHECK(full.status == 4);
 }
 
