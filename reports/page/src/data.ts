@@ -21,7 +21,7 @@ export interface RunData {
   scenario: string;
   file: string;
   about: string;
-  seed: number;
+  seed: Seed;
   verdict: Verdict;
   /** What was checked and what was not, in sentences. */
   scope?: string[];
@@ -354,7 +354,7 @@ export interface ComparisonData {
   question?: Question | null;
   /** Name of the one that the others are compared with. */
   reference: string;
-  first_seed: number;
+  first_seed: Seed;
   /** How many, for each cell. */
   seeds: number;
   /** More than `seeds` where it was stopped, and why; empty: it was not. */
@@ -452,7 +452,7 @@ export interface Strategy {
 }
 
 export interface Point {
-  seed: number;
+  seed: Seed;
   cell: number;
   verdict: Verdict;
   /** Why it says nothing; empty: it does. */
@@ -503,7 +503,7 @@ export interface CampaignData {
   system: string;
   sync: string;
   /** The first seed; 1 when absent. */
-  first?: number;
+  first?: Seed;
   seeds: number;
   failed: number;
   vacuous: number;
@@ -528,7 +528,7 @@ export interface CampaignData {
     says: string;
     seeds: number;
     /** The first seed that showed it. */
-    first: number;
+    first: Seed;
     /** That seed ran a mutant, which only the saved file repeats. */
     mutant?: boolean;
     /** The file that was saved. */
@@ -538,7 +538,7 @@ export interface CampaignData {
     shrunk: string | null;
   }[];
   /** Binned: the last seed of the bin, and how many seeds of the bin failed. */
-  rate: { seed: number; failed: number }[];
+  rate: { seed: Seed; failed: number }[];
   /** How often each fault was injected in each phase of the cluster. */
   coverage: { fault: string; phase: string; n: number }[];
   /** Seeds in which a node entered each phase, and strikes by fault and phase of the victim. */
@@ -568,9 +568,14 @@ export interface CampaignData {
   }[];
 }
 
+/** A seed has 64 bits, so a long one is kept as its digits. A number would round it. */
+export type Seed = number | string;
+export const parse = <T>(json: string): T =>
+  JSON.parse(json.replace(/([{,]"(?:seed|first_seed|first)":)(\d{16,})(?=[,}])/g, '$1"$2"'));
+
 /** Reads the document. Throws when it is absent or is no JSON. */
 export function load(): PageData {
   const element = document.getElementById('rejoin-data');
   if (!element?.textContent) throw new Error('the page contains no data');
-  return JSON.parse(element.textContent) as PageData;
+  return parse(element.textContent);
 }

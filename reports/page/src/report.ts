@@ -94,7 +94,7 @@ function headline(data: PageData): HTMLElement {
       h('p', {}, data.says.headline),
     );
   if (data.kind === 'comparison') {
-    const last = data.first_seed + data.seeds - 1;
+    const last = BigInt(data.first_seed) + BigInt(data.seeds - 1);
     const seeds =
       data.seeds === 1 ? `seed ${data.first_seed}` : `seeds ${data.first_seed} to ${last}`;
     const cells = data.cells.length > 1 ? `, in ${count(data.cells.length)} configurations` : '';

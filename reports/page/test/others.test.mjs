@@ -1,7 +1,8 @@
 // A campaign, a page that was written wrongly, and text that means to be markup.
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { fixture, launch, open, settle, write_page } from './page.mjs';
+import { fixture, format, launch, open, settle, write_page } from './page.mjs';
 
 let browser;
 before(async () => (browser = await launch()));
@@ -25,6 +26,28 @@ test('a campaign gives each failure a command, and says what never happened', as
   assert.equal(await page.locator('.planted').count(), data.planted.length);
   assert.deepEqual(seen.errors, []);
   await close();
+});
+
+test('a seed above 2^53 keeps its digits', async () => {
+  const seed = '9007199254740993';
+  const campaign = { ...fixture('campaign.json'), first: seed, rate: [{ seed, failed: 1 }] };
+  campaign.failures[0].first = seed;
+  for (const [data, expected] of [
+    [{ ...fixture('t0-t5.json'), seed }, `seed ${seed},`],
+    [{ ...fixture('comparison.json'), first_seed: seed, seeds: 3 }, `${seed} to 9007199254740995`],
+    [campaign, 'first seen with seed 9,007,199,254,740,993'],
+  ]) {
+    const file = new URL(write_page('long-seed', data).url);
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(`"${seed}"`, seed));
+    const { page, seen, close } = await open(browser, file.href);
+    assert.ok((await page.locator('body').innerText()).includes(expected), expected);
+    assert.deepEqual(seen.errors, []);
+    await close();
+  }
+});
+
+test('a share is shown as a percentage', () => {
+  assert.equal(format.metric('load_excess_ppm', 125_000), '12.5%');
 });
 
 test('text from a scenario stays text', async () => {

@@ -1,6 +1,6 @@
 // The playground: what is chosen goes to the simulator, and what that answers to the parts of the page.
 
-import type { RunData } from '../data';
+import { parse, type RunData } from '../data';
 import { button, h } from '../dom';
 import { Chosen, of_file, same, value_of } from './choice';
 import { panel } from './panel';
@@ -10,7 +10,7 @@ import { Simulator } from './simulator';
 import { Stage } from './stage';
 import { toolbar } from './toolbar';
 
-const written = <T>(id: string): T | null => JSON.parse(document.getElementById(id)!.textContent);
+const written = <T>(id: string): T | null => parse(document.getElementById(id)!.textContent);
 
 /** Of a live report: the run as the program made it. It is shown until something is changed. */
 const reported = written<RunData>('rejoin-data');

@@ -1,5 +1,6 @@
 // The simulator beside the page: one question at a time, stopped by ending its thread.
 
+import { parse } from '../data';
 import type { Answers, News, Question } from './protocol';
 import type { Reply } from './worker';
 
@@ -44,10 +45,10 @@ export class Simulator {
       };
       this.give_up = end;
       worker.onmessage = ({ data }: MessageEvent<Reply>) => {
-        if ('answer' in data) return end(JSON.parse(data.answer));
+        if ('answer' in data) return end(parse(data.answer));
         if ('died' in data) return end({ stopped: data.died });
         if (question.ask === 'shrink') wait();
-        hear(JSON.parse(data.news));
+        hear(parse(data.news));
       };
       wait();
       worker.postMessage(question);

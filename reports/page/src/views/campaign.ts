@@ -2,7 +2,7 @@
 // faults met which phases, and how many seeds it takes to find bugs that were planted.
 
 import { scaleLinear, scaleLog } from 'd3-scale';
-import type { CampaignData } from '../data';
+import type { CampaignData, Seed } from '../data';
 import type { Make } from '../view';
 import { command, h, s } from '../dom';
 import { count } from '../format';
@@ -15,6 +15,8 @@ import { searches, strikes } from './guidance';
 const with_code = (text: string): (string | HTMLElement)[] =>
   text.split('`').map((part, i) => (i % 2 ? h('code', {}, part) : part));
 
+const seed_text = (seed: Seed | bigint): string => BigInt(seed).toLocaleString('en-US');
+
 export const campaign: Make<CampaignData> = (data) => {
   const rate = h('div', { class: 'plot' });
   const planted = h('div', { class: 'plot' });
@@ -23,9 +25,9 @@ export const campaign: Make<CampaignData> = (data) => {
     const width = rate.clientWidth || 640;
     const height = 120;
     const most = Math.max(1, ...data.rate.map((r) => r.failed));
-    const last = data.rate.at(-1)?.seed ?? 1;
-    const before = (data.first ?? 1) - 1;
-    const x = scaleLinear([before, last], [34, width - 14]);
+    const before = BigInt(data.first ?? 1) - 1n;
+    const ends = data.rate.map((bin) => Number(BigInt(bin.seed) - before));
+    const x = scaleLinear([0, ends.at(-1) ?? 1], [34, width - 14]);
     const y = scaleLinear([0, most], [height - 24, 12]);
     const svg = s('svg', {
       viewBox: `0 0 ${width} ${height}`,
@@ -40,22 +42,26 @@ export const campaign: Make<CampaignData> = (data) => {
       );
     for (const t of x.ticks(width < 500 ? 4 : 8).filter(Number.isInteger))
       svg.append(
-        s('text', { class: 'tick', x: x(t), y: height - 6, 'text-anchor': 'middle' }, count(t)),
+        s(
+          'text',
+          { class: 'tick', x: x(t), y: height - 6, 'text-anchor': 'middle' },
+          seed_text(before + BigInt(t)),
+        ),
       );
     data.rate.forEach((bin, i) => {
-      const from = x(i ? data.rate[i - 1].seed : before);
+      const from = x(ends[i - 1] ?? 0);
       svg.append(
         s(
           'rect',
           {
             class: 'failed',
             x: from + 0.5,
-            width: Math.max(1, x(bin.seed) - from - 1.5),
+            width: Math.max(1, x(ends[i]) - from - 1.5),
             y: y(bin.failed),
             height: y(0) - y(bin.failed),
             rx: 1.5,
           },
-          s('title', {}, `up to seed ${count(bin.seed)}: ${bin.failed} failed`),
+          s('title', {}, `up to seed ${seed_text(bin.seed)}: ${bin.failed} failed`),
         ),
       );
     });
@@ -133,7 +139,7 @@ export const campaign: Make<CampaignData> = (data) => {
             h(
               'p',
               { class: 'sub' },
-              `first seen with seed ${count(f.first)}${f.mutant ? ' (a mutated input)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
+              `first seen with seed ${seed_text(f.first)}${f.mutant ? ' (a mutated input)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
             ),
             command(f.command),
           ),
