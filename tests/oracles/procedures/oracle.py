@@ -226,7 +226,9 @@ class Oracle:
                                                 else MAYBE) for read in telling(copies.values()))
         may_return = elsewhere != NO or plan.down or not plan.owes_service
         lost = ~self.held(name, key) & (YES if moved_on or not may_return else MAYBE)
-        if not moved_on and name not in self.served:
+        # A restore can undo an eviction on one side only, while the other's owner serves without the write.
+        may_be_split = plan.restored and self.maps_may_differ and YES in map(key.outdated, copies.values())
+        if not moved_on and name not in self.served and not may_be_split:
             lost &= ~elsewhere
         if any(self.may_hide_loss(name, *each) for each in key.replacements()):
             lost |= MAYBE
