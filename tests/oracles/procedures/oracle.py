@@ -194,7 +194,10 @@ class Oracle:
         elif style == "quorum" and rebalanced:
             # So can a former owner. If it is one again at the end, it may have dropped the key meanwhile.
             dropped = {node for node, read in self.copies[name].items() if not read["observed"] and not values(read)}
-            audits = [read for read in audits if self.owns(read["node"], name) == YES
+            # One that has failed to answer may have been evicted, and readmitted only after the change.
+            evicted = {read["node"] for read in key.reads
+                       if self.plan.evicts and self.crowded and not read["return"] and read["call"] < change["call"]}
+            audits = [read for read in audits if self.owns(read["node"], name) == YES and read["node"] not in evicted
                       and not (read["node"] in dropped and change["op"] == "write" and self.plan.departed)]
         # Without a tombstone, NOT FOUND does not show that a delete is still held.
         return at_risk and all(key.current(read) != YES or self.is_blank(read) for read in audits)
@@ -222,7 +225,7 @@ class Oracle:
         # If a client has seen a delete undone, the NOT FOUND of a node that never had the key is no copy of it.
         undone = any(read["op"] == "read" and key.resurrected(read) == YES for read in filter(answered, key.reads))
         elsewhere = either(key.current(read) & (YES if any(map(acknowledged, key.sources(read)))
-                                                and (values(read) or not undone)
+                                                and (values(read) or not undone) and read["node"] not in plan.gone
                                                 else MAYBE) for read in telling(copies.values()))
         may_return = elsewhere != NO or plan.down or not plan.owes_service
         lost = ~self.held(name, key) & (YES if moved_on or not may_return else MAYBE)
