@@ -122,7 +122,7 @@ rejoin_test("oracles/procedures: reports on generated timelines agree with the o
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..400)
 foreach(seed 422805 424750 450752 464714 490003 509849 525739 550936 551799 562985 564049 566308
     588201 593529 595816 604414 607176 615378 620830 626755 665687 683169 700873 710591 734438 759932
-    768023 792416 796367 850483 864176 868255)
+    768023 792416 796367 850483 864176 868255 882994 885606)
   rejoin_test("oracles/procedures: the report on timeline ${seed} agrees with the oracle" TIER default
     TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds ${seed})
 endforeach()

@@ -121,7 +121,8 @@ struct Progress {
   MonotonicTime heard{};
   bool has_answered = false;  // until then, `heard` is only the start of a grace period
   std::vector<InFlight> in_flight;
-  std::uint32_t resends = 0;  // since the last progress
+  std::uint32_t resends = 0;         // since the last progress
+  std::uint32_t stream_resends = 0;  // those of them that repeated a message on a stream
   // RaftOptions::append_backoff: while it is not 0, nothing but heartbeats is sent before retry_at.
   Duration pause{};
   MonotonicTime retry_at{};

@@ -202,6 +202,9 @@ bool Raft::deliver(Address from, GroupId id, const M& message) {
     // Messages for a server that was removed are to be expected.
     if (to->machine == nullptr || header.to.incarnation != to->incarnation) return true;
     from = Address(header.from.node.value);
+  } else if (moved_.contains(from) && moved_.at(from).node == head_of(message).from.node) {
+    // The server is still there. A late message from its former address looked like a move.
+    moved_.erase(from);
   }
   const bool taken = to->core->on_message(env_.now(), from, message);
   if (bus_.gives_reasons() && to->told.leader.node == self_ && !to->core->leader() &&

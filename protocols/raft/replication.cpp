@@ -319,7 +319,7 @@ bool Core::is_lost(const Progress& peer, std::uint64_t round) const {
   // A stream sends again what it has lost, and a heartbeat overtakes it meanwhile. A second copy
   // waits behind the first. So it is waited for, twice as long each time.
   const auto election = static_cast<std::uint64_t>(options_.election.max / options_.heartbeat);
-  const std::uint64_t patience = election << std::min(peer.resends, kPatienceDoublings);
+  const std::uint64_t patience = election << std::min(peer.stream_resends, kPatienceDoublings);
   return std::any_of(peer.in_flight.begin(), peer.in_flight.end(), [&](const auto& sent) {
     return sent.round + (sent.in_order ? patience : 0) < round;
   });
@@ -329,6 +329,7 @@ bool Core::is_lost(const Progress& peer, std::uint64_t round) const {
 void Core::resend(Progress& peer, LogIndex syncing) {
   output_.probes.add("raft: entries sent again");
   ++peer.resends;
+  if (std::ranges::any_of(peer.in_flight, &Progress::InFlight::in_order)) ++peer.stream_resends;
   peer.in_flight.clear();
   if (peer.mode == Progress::Mode::snapshot) {
     // The stream may only be slow. A probe behind the chunks finds out without sending them again.
@@ -370,7 +371,7 @@ bool Core::append_entries_response(Address /*from*/, const AppendEntriesResponse
     if (m.index > log_.last_index()) return false;
     if (m.index > peer->match) {
       peer->match = m.index;
-      peer->resends = 0;
+      peer->resends = peer->stream_resends = 0;
     }
     while (!peer->in_flight.empty() && peer->in_flight.front().last <= peer->match) {
       peer->in_flight.erase(peer->in_flight.begin());

@@ -192,7 +192,7 @@ bool Core::install_snapshot_response(Address /*from*/, const InstallSnapshotResp
     peer->mode = Progress::Mode::replicate;
     peer->snapshot.reset();
     peer->in_flight.clear();
-    peer->resends = 0;
+    peer->resends = peer->stream_resends = 0;
     peer->match = std::max(peer->match, m.index);
     peer->next = peer->match.next();
     advance_commit();
@@ -216,7 +216,7 @@ bool Core::install_snapshot_response(Address /*from*/, const InstallSnapshotResp
   if (peer->window.empty()) peer->in_flight.clear();
   for (Progress::InFlight& sent : peer->in_flight) sent.round = round_;
   peer->offset = m.next_offset;
-  peer->resends = 0;
+  peer->resends = peer->stream_resends = 0;
   send_chunks(*peer);
   return true;
 }
