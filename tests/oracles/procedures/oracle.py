@@ -194,9 +194,10 @@ class Oracle:
         elif style == "quorum" and rebalanced:
             # So can a former owner. If it is one again at the end, it may have dropped the key meanwhile.
             dropped = {node for node, read in self.copies[name].items() if not read["observed"] and not values(read)}
-            # One that has failed to answer may have been evicted, and readmitted only after the change.
-            evicted = {read["node"] for read in key.reads
-                       if self.plan.evicts and self.crowded and not read["return"] and read["call"] < change["call"]}
+            # One that was silent after the last write may have been evicted, and readmitted only later.
+            since = max(c["call"] for c in key.before(change))
+            evicted = {read["node"] for read in key.reads if self.plan.evicts and self.crowded
+                       and read["op"] == "direct-read" and not read["return"] and since <= read["call"] < change["call"]}
             audits = [read for read in audits if self.owns(read["node"], name) == YES and read["node"] not in evicted
                       and not (read["node"] in dropped and change["op"] == "write" and self.plan.departed)]
         # Without a tombstone, NOT FOUND does not show that a delete is still held.
