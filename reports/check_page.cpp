@@ -5,6 +5,7 @@
 #include "model/check.hpp"
 #include "reports/diagram.hpp"
 #include "reports/html.hpp"
+#include "reports/run/units.hpp"
 #include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
@@ -42,10 +43,12 @@ Json file_json(const CheckPageFile& checked) {
 std::string check_page(const std::vector<CheckPageFile>& files, std::string_view version) {
   CHECK_THAT(!files.empty());
   const std::string title = files.size() == 1 ? files.front().file : counted(files.size(), "file");
-  return html_page(title, dumped({{"kind", "check"},
-                                  {"rejoin", version},
-                                  {"file", title},
-                                  {"files", array_of(files, check_page_parts::file_json)}}));
+  Json out{{"kind", "check"},
+           {"rejoin", version},
+           {"file", title},
+           {"files", array_of(files, check_page_parts::file_json)}};
+  for (const CheckPageFile& file : files) add_units(out, file.metrics);
+  return html_page(title, dumped(out));
 }
 
 }  // namespace rejoin::reports

@@ -12,6 +12,7 @@
 #include "reports/comparison/defeats.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
+#include "reports/run/units.hpp"
 
 namespace rejoin::reports {
 
@@ -122,15 +123,6 @@ Json strategy_json(const ComparisonRecord& record, const Analysis& analysis, std
           {"runs", array_of(positions_of(record, s), run)}};
 }
 
-std::string unit_word(const std::string& metric) {
-  if (is_duration(metric)) return "ns";
-  if (unit_of(metric) == MetricUnit::bytes) return "bytes";
-  for (const char* const unit : {"reads", "messages", "writes", "keys", "operations"}) {
-    if (metric.ends_with(unit)) return unit;
-  }
-  return "";
-}
-
 Json page_metric(const ComparisonRecord& record, const std::string& name) {
   const auto help = record.help.find(name);
   const Better better = better_of(name);
@@ -140,7 +132,7 @@ Json page_metric(const ComparisonRecord& record, const std::string& name) {
                      : better == Better::more ? Json("more")
                                               : Json()},
           {"help", help == record.help.end() ? "" : help->second},
-          {"unit", unit_word(name)}};
+          {"unit", unit_name(unit_of(name))}};
 }
 
 Json page_outcome(const Outcome& outcome, const Analysis& analysis) {
@@ -414,6 +406,8 @@ std::string comparison_page(const ComparisonRecord& record, const Analysis& anal
               {"subject", record.subject},
               {"question", docs::page_question(record, analysis)},
               {"metrics", array_of(analysis.metrics, metric)}});
+  for (const MetricSpec& spec : metric_specs()) out["units"][spec.name] = unit_name(spec.unit);
+  for (const auto& strategy : analysis.strategies) add_units(out, strategy.all.metrics);
   return dumped(out) + "\n";
 }
 

@@ -9,6 +9,7 @@
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/run_page.hpp"
+#include "reports/run/units.hpp"
 #include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 
@@ -102,14 +103,13 @@ Json metrics_json(const std::vector<RunRecord>& trials) {
 
 Json measured_json(const MeasuredRow& row) {
   using Unit = Measurement::Unit;
-  constexpr std::string_view kUnits[] = {"ns", "bytes", "share", "number"};
   const double scale = row.unit == Unit::share || row.unit == Unit::number ? kSampleOne : 1;
   const auto number = [scale](std::optional<double> value) {
     return value ? Json(*value / scale) : Json();
   };
   return {{"name", row.name},
           {"statistic", row.target.statistic},
-          {"unit", kUnits[static_cast<std::size_t>(row.unit)]},
+          {"unit", unit_name(row.unit)},
           {"samples", row.samples},
           {"value", number(row.value)},
           {"interval", row.interval ? array_of(*row.interval, number) : Json()},

@@ -12,6 +12,7 @@
 #include "reports/json.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/transactions.hpp"
+#include "reports/run/units.hpp"
 #include "reports/scope.hpp"
 #include "sim/history/transport.hpp"
 
@@ -427,6 +428,7 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
     out["hidden"]["transactions"] = transactions - out["transactions"].size();
   }
   out["metrics"] = object_of(record.metrics, or_null);
+  add_units(out, record.metrics);
   out["metric_words"] = Json::object();
   for (const auto& [name, value] : record.metrics) out["metric_words"][name] = metric_words(name);
   return dumped(out);

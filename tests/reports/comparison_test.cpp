@@ -568,6 +568,7 @@ TEST_CASE("the page gets all that its document asks for, and no number where the
   record.thresholds = {{.metric = "repair_bytes", .at_most = 10'000}};
   record.baseline = baseline_of(record);
   const json page = json::parse(comparison_page(record, analyse(record)));
+  CHECK(page.at("units").at("repair_bytes") == "bytes");
   CHECK(page.at("kind") == "comparison");
   CHECK(page.at("verdict") == "fail");
   CHECK(page.at("reasons").size() == 1);

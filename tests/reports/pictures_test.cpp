@@ -373,6 +373,7 @@ TEST_CASE("the data of a page keeps to its contract") {
       reports::run_page_json(record, hand_events(), {.version = "1", .command = "rejoin run x"}));
   CHECK(data["kind"] == "run");
   CHECK(data["says"] == kNasty);
+  CHECK(data["units"]["converged_after_ns"] == "ns");
   const std::size_t messages = data["messages"]["sent"].size();
   CHECK(messages == 7);
   for (const auto& [name, column] : data["messages"].items()) CHECK(column.size() == messages);

@@ -4,12 +4,14 @@
 // An index counts from 0 into the list that its comment names; -1 stands for none.
 // Columns of one record are of equal length. Keys may be added; none is renamed.
 
+import type { Units } from './format';
 import type { CheckData } from './views/check';
 import type { ExplanationData } from './views/explanation';
 import type { HistoryData } from './views/history';
 
-export type PageData =
-  RunData | ExplanationData | ComparisonData | CampaignData | HistoryData | CheckData;
+export type PageData = { units?: Units } & (
+  RunData | ExplanationData | ComparisonData | CampaignData | HistoryData | CheckData
+);
 
 export type Verdict = 'pass' | 'fail' | 'vacuous' | 'unbounded' | 'unknown';
 

@@ -40,12 +40,15 @@ const trim = (text: string): string =>
     ? Number(text).toLocaleString('en-US')
     : text.replace(/(\.\d*?)0+$/, '$1').replace(/\.$/, '');
 
-/** A metric by its name or unit: *_ns is a duration, *bytes a size, *_ppm a share. */
+/** The declared unit of each metric. A share is in millionths. */
+export type Units = Record<string, 'ns' | 'bytes' | 'share' | 'number'>;
+export const units: Units = {};
+
 export function metric(name: string, value: number | null | undefined): string {
   if (value === null || value === undefined) return 'never';
-  if (/_ns$|^ns$/.test(name)) return duration(value);
-  if (/bytes$/.test(name)) return bytes(value);
-  if (/_ppm$/.test(name)) return `${(value / 10_000).toFixed(1)}%`;
+  if (units[name] === 'ns') return duration(value);
+  if (units[name] === 'bytes') return bytes(value);
+  if (units[name] === 'share') return `${(value / 10_000).toFixed(1)}%`;
   return count(value);
 }
 

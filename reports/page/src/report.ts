@@ -4,7 +4,7 @@ import type { PageData, RunData } from './data';
 import type { Make, Tab, View } from './view';
 import { axis_control, zoom_control } from './controls';
 import { command, h, redraw } from './dom';
-import { count, moment, plural } from './format';
+import { count, moment, plural, units } from './format';
 import { help_sheet, listen } from './keyboard';
 import { search } from './search';
 import { Store, initial, type State } from './state';
@@ -157,6 +157,7 @@ export class Report {
   /** In place of what it showed. What the reader has chosen to look at stays. */
   show(data: PageData, tabs: Tab[], first = tabs[0]): void {
     const { store, root } = this;
+    Object.assign(units, data.units);
     const was = store.state;
     store.rebase({ ...first_state(data), view: first.id });
     if (data.kind === 'run') {

@@ -3,7 +3,7 @@
 // together gets the room. Values are never negative.
 
 import { ticks as round_ticks } from 'd3-array';
-import { metric } from './format';
+import { metric, units } from './format';
 
 export interface Panel {
   kind: 'zero' | 'values' | 'never';
@@ -153,9 +153,9 @@ function ticks_of(panel: Panel, o: RulerOptions): Ruler['ticks'] {
 
 /** Round values in the unit that they are shown in, from many to few. */
 function* candidates(name: string, low: number, high: number): Generator<number[]> {
-  const is_bytes = /bytes$/.test(name);
+  const is_bytes = units[name] === 'bytes';
   const unit = is_bytes ? 1024 ** Math.floor(Math.log(high) / Math.log(1024)) : 1;
-  const scale = /_ns$/.test(name) && high >= 120e9 ? 60e9 : Math.max(1, unit);
+  const scale = units[name] === 'ns' && high >= 120e9 ? 60e9 : Math.max(1, unit);
   const even = (n: number): number[] =>
     round_ticks(low / scale, high / scale, n)
       .map((v) => v * scale)

@@ -50,6 +50,17 @@ test('a share is shown as a percentage', () => {
   assert.equal(format.metric('load_excess_ppm', 125_000), '12.5%');
 });
 
+test('a metric is shown in its declared unit, whatever its name', async () => {
+  const data = fixture('t0-t5.json');
+  Object.assign(data.metrics, { elections: 7168, repair_bytes: 987_654 });
+  Object.assign(data.units, { elections: 'bytes', repair_bytes: 'number' });
+  const { page, close } = await open(browser, write_page('units', data).url);
+  await page.click('[data-view=numbers]');
+  assert.equal(await page.textContent('dt[title=elections] + dd'), '7 KiB');
+  assert.equal(await page.textContent('dt[title=repair_bytes] + dd'), '987,654');
+  await close();
+});
+
 test('text from a scenario stays text', async () => {
   const data = fixture('t0-t5.json');
   data.about =

@@ -15,6 +15,7 @@ export const fixture = (name) => JSON.parse(readFileSync(join(root, 'fixtures', 
 /** How the page writes numbers. */
 const { code } = transformSync(readFileSync(join(root, 'src/format.ts'), 'utf8'), { loader: 'ts' });
 export const format = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+Object.assign(format.units, fixture('comparison.json').units);
 
 /** The shell with everything in its place; the address of the file. */
 export function write_page(name, data) {
