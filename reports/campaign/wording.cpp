@@ -45,7 +45,8 @@ Problem with_block(Problem problem, const CampaignRecord& record, const std::str
 std::string seeds_text(const CampaignRecord& record) {
   const std::string asked = fmt::format("{}..{}", record.first_seed, record.last_seed);
   const bool is_short = record.ran <= record.last_seed - record.first_seed;
-  if (record.stopped.empty() || !is_short || verdict_of(record) == "fail") return "seeds " + asked;
+  const bool has_answer = verdict_of(record) == "fail" && record.stopped != "interrupted";
+  if (record.stopped.empty() || !is_short || has_answer) return "seeds " + asked;
   if (record.ran == 0) return "no seed of " + asked;
   if (record.skipped != 0) return "some seeds of " + asked;
   return fmt::format("seeds {}..{} of {}", record.first_seed, record.first_seed + record.ran - 1,

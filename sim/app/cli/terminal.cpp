@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
 #include <cstdio>
 #include <ctime>
 #include <utility>
@@ -19,10 +21,15 @@ namespace rejoin::app {
 
 namespace {
 
-volatile std::sig_atomic_t interrupts = 0;
+std::atomic<std::chrono::steady_clock::time_point> interrupted_at{};
 
-extern "C" void on_interrupt(int /*signal*/) {
-  interrupts = 1;
+// timeout(1) signals the process and then its group, so signals in quick succession count as one.
+extern "C" void on_interrupt(int signal) {
+  const auto now = std::chrono::steady_clock::now();
+  if (!is_interrupted()) interrupted_at = now;
+  if (now - interrupted_at.load() < std::chrono::seconds(1)) return;
+  std::signal(signal, SIG_DFL);
+  std::raise(signal);
 }
 
 std::string clock_text(double seconds) {
@@ -52,16 +59,16 @@ double seconds_left(const sim::FuzzProgress& progress) {
 Interruptible::Interruptible() {
   struct ::sigaction action {};
   action.sa_handler = on_interrupt;
-  action.sa_flags = static_cast<int>(SA_RESETHAND);
   ::sigaction(SIGINT, &action, &before_[0]);
   ::sigaction(SIGTERM, &action, &before_[1]);
 }
 Interruptible::~Interruptible() {
+  if (is_interrupted()) return;  // the signal may still be repeated
   ::sigaction(SIGINT, &before_[0], nullptr);
   ::sigaction(SIGTERM, &before_[1], nullptr);
 }
 bool is_interrupted() {
-  return interrupts != 0;
+  return interrupted_at.load() != std::chrono::steady_clock::time_point();
 }
 
 std::string progress_text(const sim::FuzzProgress& progress) {

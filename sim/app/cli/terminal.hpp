@@ -9,7 +9,7 @@
 
 namespace rejoin::app {
 
-// While one lives, the first SIGINT or SIGTERM asks for an end; the second is the system's own.
+// While one lives, SIGINT or SIGTERM asks for an end. Another, a second later, kills the process.
 class Interruptible {
  public:
   Interruptible();

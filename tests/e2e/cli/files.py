@@ -94,6 +94,14 @@ class Results(Folder):
         self.finish(130, search)
         self.check_interrupted(formats)
 
+    def test_a_signal_that_arrives_twice_as_from_timeout_counts_once(self):
+        search = self.start(*SEARCH, "--runs", 10**6, "--out=junit=junit")
+        self.await_text(search, "found/journal.jsonl", "verdict")
+        for _ in range(1000):
+            search.send_signal(signal.SIGTERM)
+        self.finish(130, search)
+        self.assertRegex(self.read("junit"), r"interrupted after seeds 1\.\.\d+ of 1\.\.1000000")
+
     def test_each_report_of_a_comparison_says_that_it_was_interrupted(self):
         formats = ("text", "json", "csv", "markdown", "svg")
         for seconds in (0.5, 2, 8, 32):
