@@ -511,8 +511,7 @@ class Runner final : public KernelListener {
         schedule_.node.membership.remove_after == kNoLimit) {
       return "no member was removed, and membership.remove-after is never";
     }
-    if (std::holds_alternative<trigger::When>(trigger))
-      return "its `when` condition never occurred";
+    if (when != nullptr) return "its `when` condition never occurred";
     if (std::holds_alternative<trigger::Quiet>(trigger))
       return "the cluster was never quiet for that long";
     return "the previous step did not complete";

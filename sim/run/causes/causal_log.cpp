@@ -64,16 +64,14 @@ const CausalLog::Node& CausalLog::node(NodeId id) const {
 
 std::span<const CausalLog::Promotion> CausalLog::promotions(PartitionId partition,
                                                             Instant until) const {
-  const auto all = promotions_.find(partition);
-  if (all == promotions_.end()) return {};
+  const auto& all = entry_or(promotions_, partition);
   const auto event_of = [](const Promotion& each) { return each.when.event; };
-  return {all->second.begin(), std::ranges::upper_bound(all->second, until.event, {}, event_of)};
+  return {all.begin(), std::ranges::upper_bound(all, until.event, {}, event_of)};
 }
 
 std::string CausalLog::mechanism_at(NodeId id, PartitionId partition, std::uint64_t event) const {
   std::string out;
-  if (!node(id).repairs.contains(partition)) return out;
-  for (const Noted& noted : node(id).repairs.at(partition)) {
+  for (const Noted& noted : entry_or(node(id).repairs, partition)) {
     const auto* const started = std::get_if<fact::RepairStarted>(&noted.fact);
     if (started != nullptr && noted.event <= event) out = started->mechanism;
   }

@@ -114,9 +114,8 @@ struct Inquest {
                  ? why_read_missed(*run.log, **read, *named.front())
                  : ReadDiagnosis{};
     for (const KeyHistory* history : world.histories()) {
-      const WriteFate loss = subject == "lost_writes"
-                                 ? world.durability().fate_of(world, *history, /*is_over=*/true)
-                                 : WriteFate{};
+      if (subject != "lost_writes") break;
+      const WriteFate loss = world.durability().fate_of(world, *history, /*is_over=*/true);
       if (loss.state != WriteFate::State::lost) continue;
       Violation seen;
       seen.at = loss.when ? loss.when->at : failure.at;
@@ -137,10 +136,9 @@ struct Inquest {
           out.summary.find(to_name(violation->node)) == std::string::npos)
         out.summary =
             to_name(violation->node) + " has a write that another replica lacks: " + out.summary;
+      if (run.provenance == nullptr || !violation->is_final) return out;
       const Chain election =
-          run.provenance == nullptr || !violation->is_final
-              ? Chain{}
-              : of_election(run, world.partition_of_key(write->key), {failure.at, failure.at});
+          of_election(run, world.partition_of_key(write->key), {failure.at, failure.at});
       if (!election.says.empty()) out.summary += sentence(election.says);
       return out;
     }
@@ -322,11 +320,13 @@ struct Inquest {
                   ? ""
                   : ", with the repair of `" + repair->label + "`");
     }
+    const auto is_evident = [&](const std::string& step) {
+      return said.find(run.blame(step)) != std::string::npos;
+    };
     const auto set_text = [&](const std::vector<std::string>& set) {
       return join(set, " with ", [&](const std::string& step) {
         const auto fault = std::ranges::find(run.record.faults, step, &FaultRecord::label);
-        const bool is_known =
-            fault == run.record.faults.end() || said.find(run.blame(step)) != std::string::npos;
+        const bool is_known = fault == run.record.faults.end() || is_evident(step);
         return "step " + step +
                (is_known || run.minimal_sets.size() > 1 || set.size() > 2
                     ? ""
@@ -339,9 +339,6 @@ struct Inquest {
         std::clamp<std::size_t>(std::ranges::min(sets, {}, std::ranges::size).size(), 4, 8);
     const bool has_more =
         std::erase_if(sets, [&](const auto& set) { return set.size() > most; }) != 0;
-    const auto is_evident = [&](const std::string& step) {
-      return said.find(run.blame(step)) != std::string::npos;
-    };
     if (!has_more && sets.size() == 1 && sets[0].size() > 1 &&
         !std::ranges::all_of(sets[0], is_evident))
       return "reruns need all of these, if only for their timing: " + set_text(sets[0]);

@@ -547,11 +547,10 @@ ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
   constexpr std::size_t kNodesMax = 5;
   ReadDiagnosis out;
   if (!log.world().shows_stores() || !changes_key(write.kind)) return out;
-  if (write.id.client.is_none())
-    return {.summary =
-                why::of_preloaded(log, write, violation.node, {violation.at, violation.event})};
-  const PartitionId partition = log.world().partition_of_key(write.key);
   const CausalLog::Instant now{violation.at, violation.event};
+  if (write.id.client.is_none())
+    return {.summary = why::of_preloaded(log, write, violation.node, now)};
+  const PartitionId partition = log.world().partition_of_key(write.key);
   if (why::add_failover(log, write, now, out)) return out;
   const auto holds = [&](NodeId node, CausalLog::Instant at) {
     return why::Replica(log, write, node, at).has();

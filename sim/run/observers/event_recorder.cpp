@@ -52,6 +52,14 @@ RequestId request_from(std::string_view name) {
   return out;
 }
 
+std::string message_name(ByteView frame, const Tag& tag) {
+  const MessageSpec* const spec = find_message_spec(tag.kind);
+  if (spec == nullptr) return "message-" + std::to_string(tag.kind.value);
+  const std::optional<Frame> decoded =
+      spec->name_of == nullptr ? std::nullopt : decode_frame(frame);
+  return decoded ? spec->name_of(decoded->body) : std::string(spec->name);
+}
+
 }  // namespace
 
 std::uint32_t Interner::of(std::string_view text) {
@@ -105,10 +113,7 @@ std::uint32_t EventRecorder::host_of(Address address) {
   std::string name = to_name(address);
   for (const auto& [id, node] : world_.nodes()) {
     if (kernel_.address_of(id) == address) return hosts_[address] = id.value - 1;
-    const std::vector<Address> twins = kernel_.twins_of(id);
-    if (std::find(twins.begin(), twins.end(), address) != twins.end()) {
-      name = "twin of " + to_name(id);
-    }
+    if (std::ranges::count(kernel_.twins_of(id), address) != 0) name = "twin of " + to_name(id);
   }
   hosts_[address] = static_cast<std::uint32_t>(events_.hosts.size());
   events_.hosts.push_back(std::move(name));
@@ -128,9 +133,7 @@ std::uint32_t EventRecorder::host_of(const FactSource& source) {
 
 RunEvents::Message* EventRecorder::find(std::uint64_t serial) {
   auto& all = events_.messages;
-  const auto at =
-      std::lower_bound(all.begin(), all.end(), serial,
-                       [](const RunEvents::Message& m, std::uint64_t s) { return m.serial < s; });
+  const auto at = std::ranges::lower_bound(all, serial, {}, &RunEvents::Message::serial);
   return at == all.end() || at->serial != serial ? nullptr : &*at;
 }
 
@@ -158,18 +161,6 @@ void EventRecorder::note_carried(std::uint32_t to, const Tag& tag, std::string_v
     carried_[{to, keys_.of(field(text.substr(key), kKeyField, "\""))}] = at;
   }
 }
-
-namespace {
-
-std::string message_name(ByteView frame, const Tag& tag) {
-  const MessageSpec* const spec = find_message_spec(tag.kind);
-  if (spec == nullptr) return "message-" + std::to_string(tag.kind.value);
-  const std::optional<Frame> decoded =
-      spec->name_of == nullptr ? std::nullopt : decode_frame(frame);
-  return decoded ? spec->name_of(decoded->body) : std::string(spec->name);
-}
-
-}  // namespace
 
 void EventRecorder::on_send(MonotonicTime at, std::uint64_t event, Address from, Address to,
                             ByteView frame, const Tag& tag) {
@@ -209,11 +200,8 @@ void EventRecorder::on_event(const TraceEvent& event) {
   if (link == under_way_.end()) return;
   std::deque<UnderWay>& waiting = link->second;
   const std::uint64_t frame = hash64(event.payload);
-  auto found = std::find_if(waiting.begin(), waiting.end(),
-                            [frame](const UnderWay& each) { return each.frame == frame; });
-  if (found == waiting.end()) {
-    found = std::ranges::find_if(waiting, [](const UnderWay& each) { return each.corrupted; });
-  }
+  auto found = std::ranges::find(waiting, frame, &UnderWay::frame);
+  if (found == waiting.end()) found = std::ranges::find_if(waiting, &UnderWay::corrupted);
   if (found == waiting.end()) return;
   if (RunEvents::Message* const message = find(found->serial)) {
     message->arrived = event.at;

@@ -39,8 +39,7 @@ std::vector<Address> victims_of(const action::Inject& inject, const Moment& mome
     out.insert(out.end(), hosts.begin(), hosts.end());
   }
   for (const auto& [param, sets] : targets.sets) {
-    const auto largest = std::max_element(
-        sets.begin(), sets.end(), [](const auto& a, const auto& b) { return a.size() < b.size(); });
+    const auto largest = std::ranges::max_element(sets, {}, std::ranges::size);
     for (auto set = sets.begin(); set != sets.end(); ++set) {
       if (set != largest || sets.size() == 1) out.insert(out.end(), set->begin(), set->end());
     }
@@ -168,8 +167,7 @@ void PhaseTracker::on_stop(NodeId id, Node& node) {
   if (!run_.world.node(id).torn.empty()) count("unsynced write lost by a crash");
   if (is_in(id, leading, now_)) on_leader_lost(node);
   if (update_repairs(id)) count("crash during a repair");
-  const auto& all = run_.world.nodes();
-  if (std::none_of(all.begin(), all.end(), [](const auto& each) { return each.second.up; })) {
+  if (std::ranges::none_of(run_.world.nodes(), [](const auto& each) { return each.second.up; })) {
     count("no node up");
   }
   if (!is_in(id, down, now_)) ++down_;

@@ -50,11 +50,6 @@ std::optional<OperationMessage> read_as(OperationMessage::Kind kind, ByteView by
   return out;
 }
 
-bool may_found_cluster(const Schedule& schedule) {
-  return schedule.node.membership.found_after != kNoLimit ||
-         any_fault(schedule, &FaultTraits::founds_cluster);
-}
-
 Complaint no_first_writes(const std::string& where) {
   return {.where = where,
           .what = "`first` is a level for reads",
@@ -66,7 +61,8 @@ class BuiltinNode final : public System {
   explicit BuiltinNode(const Schedule& schedule)
       : schedule_(schedule),
         options_(schedule.node),
-        may_found_cluster_(may_found_cluster(schedule)),
+        may_found_cluster_(options_.membership.found_after != kNoLimit ||
+                           any_fault(schedule, &FaultTraits::founds_cluster)),
         retires_members_(any_fault(schedule, &FaultTraits::removes_member)),
         moves_nodes_(any_fault(schedule, &FaultTraits::changes_address)),
         seeds_are_all_(retires_members_ || moves_nodes_ ||
@@ -109,12 +105,12 @@ class BuiltinNode final : public System {
   [[nodiscard]] ClientOptions client_options() const override {
     ClientOptions options = schedule_.client;
     options.conflict = options_.store.conflict;
-    if (!replication_of(options_).has_leader) options.versions = options_.store.versions;
-    if (replication_of(options_).has_leader || options_.store.versions == VersionScheme::none) {
+    if (!has_leaders()) options.versions = options_.store.versions;
+    if (has_leaders() || options_.store.versions == VersionScheme::none) {
       options.timestamps = Timestamps::each_try;  // no timestamp orders the writes
     }
     // A leader knows no levels, so no read is allowed to be stale.
-    if (replication_of(options_).has_leader) options.read = options.write = kUnstatedConsistency;
+    if (has_leaders()) options.read = options.write = kUnstatedConsistency;
     return options;
   }
   [[nodiscard]] ClusterShape shape() const override {
@@ -141,7 +137,7 @@ class BuiltinNode final : public System {
     return out;
   }
   void equip_client(HostSpec& host, bool* /*dispatching*/) const override {
-    if (!replication_of(schedule_.node).has_leader) return;
+    if (!has_leaders()) return;
     host.make = [make = std::move(host.make)](Env& env, Observer& observer,
                                               const Installed& installed) {
       std::unique_ptr<Process> client = make(env, observer, installed);
@@ -186,22 +182,18 @@ class BuiltinNode final : public System {
   [[nodiscard]] bool keeps_hints() const override {
     return has_mechanism(options_.sync, &MechanismSpec::keeps_hints);
   }
-  [[nodiscard]] bool has_leaders() const override {
-    return replication_of(schedule_.node).has_leader;
-  }
+  [[nodiscard]] bool has_leaders() const override { return replication_of(options_).has_leader; }
   [[nodiscard]] bool stages_moves() const override {
     return is_staged(partitioning_of(schedule_.node));
   }
   void describe_timing(Aftermath& aftermath) const override {
     aftermath.stages_moves = is_staged(schedule_.node.partitioning);
     aftermath.rebalance_delay = schedule_.node.partitioning.rebalance_delay;
-    if (const auto lease = replication_of(schedule_.node).lease)
+    if (const auto lease = replication_of(options_).lease)
       aftermath.lease = lease(schedule_.node, replication_params(schedule_.node));
   }
   [[nodiscard]] bool has_groups() const override { return replication_of(options_).has_groups; }
-  [[nodiscard]] bool repairs() const override {
-    return has_repair(schedule_) || replication_of(options_).has_leader;
-  }
+  [[nodiscard]] bool repairs() const override { return has_repair(schedule_) || has_leaders(); }
   [[nodiscard]] std::optional<OperationMessage> interpret(MessageKind kind,
                                                           ByteView frame) const override {
     using Message = OperationMessage;

@@ -58,20 +58,6 @@ std::string describe_body(std::string_view body) {
                             return message ? message->name : std::string("SystemMessage");
                           }});
 
-// The draws of one life: the n-th for a purpose, whatever is drawn for others.
-class Draws {
- public:
-  Draws(Env& env, std::uint64_t life) : env_(env), life_(life) {}
-  [[nodiscard]] std::uint64_t next(std::string_view purpose) {
-    return env_.random(purpose, life_, ++drawn_[std::string(purpose)]);
-  }
-
- private:
-  Env& env_;
-  const std::uint64_t life_;
-  std::map<std::string, std::uint64_t> drawn_;
-};
-
 // ---- What a replica asked for, as text -----------------------------------------------------
 
 // Of a long one the beginning, and a hash, so that two are alike only if they are the same.
@@ -114,11 +100,7 @@ using Calls = std::vector<std::string>;
 class OwnReplica final : public OwnProcess, public SimulatedMachine, public ClusterMember {
  public:
   OwnReplica(Env& env, Observer& observer, OwnReplicaOptions options, bool is_shadow = false)
-      : env_(env),
-        observer_(observer),
-        options_(std::move(options)),
-        is_shadow_(is_shadow),
-        draws_(env, options_.life) {
+      : env_(env), observer_(observer), options_(std::move(options)), is_shadow_(is_shadow) {
     for (const NodeAddress& each : options_.nodes) nodes_.push_back(each.node);
     const SystemSpec* const spec = spec_of(options_.system);
     CHECK_THAT(spec != nullptr);
@@ -181,7 +163,8 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   [[nodiscard]] MonotonicTime now() const override { return env_.now(); }
   [[nodiscard]] WallTime wall_now() const override { return env_.wall_now(); }
   [[nodiscard]] std::uint64_t random(std::string_view purpose) override {
-    return draws_.next(purpose);
+    // The n-th draw of a life for a purpose does not depend on the draws for others.
+    return env_.random(purpose, options_.life, ++drawn_[std::string(purpose)]);
   }
   void send(NodeId to, std::string_view kind, std::string body) override {
     if (note("send", to, kind, body)) send_by(Transport::stream, to, kind, std::move(body));
@@ -409,7 +392,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   const OwnReplicaOptions options_;
   const bool is_shadow_;
   std::vector<NodeId> nodes_;
-  Draws draws_;
+  std::map<std::string, std::uint64_t> drawn_;
   bool is_outside_ = false;
   bool has_services_ = false;
   rejoin::Refusal refusal_{};  // another one is in this namespace

@@ -36,6 +36,11 @@ constexpr FactSet kOfReplicas =
 constexpr std::array<std::string_view, 4> kOfSeveralValues = {
     "merge-never-regresses", "monotonic-writes", "siblings-bounded", "writes-follow-reads"};
 
+bool has_param_value(const Params& params, std::string_view name, const ParamValue& value) {
+  const auto given = params.all().find(name);
+  return given != params.all().end() && given->second == value;
+}
+
 bool is_of_builtin(const Selector& selector) {
   using Kind = Selector::Kind;
   return selector.kind == Kind::owner || selector.kind == Kind::owners ||
@@ -174,8 +179,7 @@ class OwnSystem final : public System {
     if (spec_->has_tcp && schedule_.network.stream != StreamOptions{}) {
       out.emplace_back(
           "`network.stream` affects only the connections of rejoin's clients: programs have the "
-          "TCP "
-          "of Linux, with its timeouts");
+          "TCP of Linux, with its timeouts");
     }
     const std::uint64_t mtu = schedule_.network.mtu_bytes;
     if (spec_->has_tcp && mtu != 0 && mtu < 1'500) {
@@ -268,11 +272,8 @@ class OwnSystem final : public System {
         complain("only the built-in node has owners and primaries",
                  "nodes, random, leader, node-1, or other names of hosts");
       }
-      const auto wipe = inject->params.all().find("wipe");
-      const bool by_part = wipe != inject->params.all().end() &&
-                           (wipe->second == ParamValue(std::string("consensus")) ||
-                            wipe->second == ParamValue(std::string("data")));
-      if (by_part) {
+      if (has_param_value(inject->params, "wipe", std::string("consensus")) ||
+          has_param_value(inject->params, "wipe", std::string("data"))) {
         complain("only the built-in node separates consensus files from data files",
                  "wipe: true, or half");
       }
@@ -330,9 +331,7 @@ class OwnSystem final : public System {
   }
 
   [[nodiscard]] bool recognises_retries() const {
-    if (spec_->recognises_retries) return true;
-    const auto given = options_.params.all().find("retries");
-    return given != options_.params.all().end() && given->second == ParamValue(true);
+    return spec_->recognises_retries || has_param_value(options_.params, "retries", true);
   }
   [[nodiscard]] bool takes(OperationKind kind) const {
     const auto& more = spec_->operations;

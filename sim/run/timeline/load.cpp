@@ -258,8 +258,7 @@ std::optional<std::string> problem_of_count(const action::Workload& workload) {
   if (workload.lasts && *workload.lasts <= Duration{}) return "`for` must be above zero";
   if (workload.lasts && workload.rate_per_hour == 0 && workload.think.min <= Duration{}) {
     return "a closed loop with `for` needs `think` above zero, such as 1ms, or the number of "
-           "operations has no "
-           "limit";
+           "operations has no limit";
   }
   // The checker of a model needs the whole history.
   const std::uint64_t most = workload.model.empty() ? kStreamedOperationsMax : kOperationsMax;

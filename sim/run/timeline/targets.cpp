@@ -42,9 +42,9 @@ std::vector<NodeId> members(const Moment& moment, bool and_leader) {
   return out;
 }
 
-std::vector<NodeId> owners(const Moment& moment, const Key& key) {
-  const PartitionId partition = moment.world.partition_of_key(key);
-  const PartitionMap& map = moment.world.map();
+std::vector<NodeId> owners(const World& world, const Key& key) {
+  const PartitionId partition = world.partition_of_key(key);
+  const PartitionMap& map = world.map();
   if (partition.value >= map.partition_count()) return {};
   return map.owners_of(partition);
 }
@@ -82,9 +82,7 @@ std::vector<Address> twins_of(const std::vector<NodeId>& nodes, Who kind, const 
     for (const Address twin : moment.kernel.twins_of(node)) {
       // One that is down may be started while a fault of the network lasts.
       if (!moment.of_network && !moment.kernel.is_up(twin)) continue;
-      if (std::find(named_apart.begin(), named_apart.end(), twin) == named_apart.end()) {
-        out.push_back(twin);
-      }
+      if (std::ranges::count(named_apart, twin) == 0) out.push_back(twin);
     }
   }
   return out;
@@ -119,18 +117,16 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
       return draw_from(nodes, selector.count, "random", moment);
     case Who::owner:
     case Who::owners:
-      nodes = owners(moment, selector.argument);
+      nodes = owners(moment.world, selector.argument);
       if (selector.kind == Who::owner && !nodes.empty()) nodes.resize(1);
       return nodes;
     case Who::follower_of:
       if (moment.world.primary_of(selector.argument).is_none()) return {};
-      nodes =
-          without(owners(moment, selector.argument), {moment.world.primary_of(selector.argument)});
+      nodes = without(owners(moment.world, selector.argument),
+                      {moment.world.primary_of(selector.argument)});
       return draw_from(nodes, 1, name, moment);
-    case Who::primary: {
-      const NodeId primary = moment.world.primary_of(selector.argument);
-      return primary.is_none() ? std::vector<NodeId>() : std::vector{primary};
-    }
+    case Who::primary:
+      return without({moment.world.primary_of(selector.argument)}, {NodeId()});
     case Who::zone:
       return nodes_in_site(moment.schedule, selector.argument);
     case Who::role:
@@ -355,10 +351,8 @@ const Step* first_step_at_leader(const Schedule& schedule) {
 NodeId node_in_role(NodeId role, const Key& key, const World& world,
                     const ClusterOptions& cluster) {
   if (role == kViaLeader) return world.leader();
-  std::vector<NodeId> replicas;
+  std::vector<NodeId> replicas = owners(world, key);
   NodeId primary = world.primary_of(key);
-  const PartitionId partition = world.partition_of_key(key);
-  if (partition.value < world.map().partition_count()) replicas = world.map().owners_of(partition);
   if (primary.is_none())
     primary =
         !world.system().reports_partitions || replicas.empty() ? world.leader() : replicas.front();

@@ -332,12 +332,10 @@ std::vector<Complaint> complaints_about(const Schedule& schedule) {
 }
 
 std::vector<std::string> check_schedule(const Schedule& schedule) {
-  std::vector<std::string> out;
-  for (const Complaint& each : complaints_about(schedule)) {
-    out.push_back((each.where.empty() ? "" : each.where + ": ") + each.what +
-                  (each.allowed.empty() ? "" : " (" + each.allowed + ")"));
-  }
-  return out;
+  return texts_of(complaints_about(schedule), [](const Complaint& each) {
+    return (each.where.empty() ? "" : each.where + ": ") + each.what +
+           (each.allowed.empty() ? "" : " (" + each.allowed + ")");
+  });
 }
 
 }  // namespace rejoin::sim

@@ -160,11 +160,8 @@ class Finder {
   }
 
   [[nodiscard]] Reach reach_of(const ParamValue& value) {
+    if (const auto* site = std::get_if<std::string>(&value)) return {.sites = {&nodes_in(*site)}};
     Reach out;
-    if (const auto* site = std::get_if<std::string>(&value)) {
-      out.sites = {&nodes_in(*site)};
-      return out;
-    }
     for (const Selector& host : std::get<Selectors>(value)) add(host, out);
     return out;
   }
@@ -426,10 +423,7 @@ class Finder {
   [[nodiscard]] std::string span_of(const Held& held) const {
     std::string out = held.from.is_known() ? "from " + at_text(held.from) : "from then";
     const StepTime* first = nullptr;
-    std::vector<StepTime> ends = held.ends;
-    if (held.hold == Hold::kills && held.ends.empty()) {
-      ends.insert(ends.end(), starts_.begin(), starts_.end());
-    }
+    const auto& ends = held.hold == Hold::kills && held.ends.empty() ? starts_ : held.ends;
     for (const StepTime& end : ends) {
       if (held.step != kNoStep && times_.in_order(end, held.from)) continue;
       if (first == nullptr || times_.in_order(end, *first)) first = &end;
