@@ -55,7 +55,11 @@ case $system in
     # Autovacuum works on the new catalogs for minutes, so the log would not be idle.
     sed -i 's/shared_buffers:/autovacuum: "off", &/' patroni.yml
     ;;
-  kafka) need java mvn pip && install_example kafka ;;
+  kafka)
+    need java mvn pip && install_example kafka
+    # The consumer creates __consumer_offsets. Only brokers that have started by then lead a part of it.
+    sed -i 's/^    consumer = /    threading.Event().wait(3)\n&/' driver.py
+    ;;
   mongodb) need micromamba pip && install_example mongodb ;;
   memberlist)
     need go
