@@ -96,6 +96,8 @@ def examine(binary, offered, seeds):
 
 
 def seed_range(text):
+    if "," in text:
+        return [int(each) for each in text.split(",")]
     first, _, last = text.partition("..")
     seeds = range(int(first), int(last or first) + 1)
     if not seeds:
@@ -107,7 +109,7 @@ def arguments():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("binary", help="the rejoin program")
-    parser.add_argument("--seeds", type=seed_range, default="1..300", metavar="A..B")
+    parser.add_argument("--seeds", type=seed_range, default="1..300", metavar="A..B|A,B,C")
     parser.add_argument("-j", type=int, default=1, metavar="N", help="processes (default: 1)")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="save disagreeing scenarios here")
     parser.add_argument("--show", type=int, metavar="SEED", help="print this seed's scenario")
@@ -158,7 +160,7 @@ def main():
                     reason = " ".join(": ".join(disagreements[0]).split())
                     text = f"# {reason}\n{as_yaml(generate(seed, offered))}"
                     (options.keep / f"procedures-{seed}.yaml").write_text(text)
-                if (seed - seeds.start + 1) % 2000 == 0:
+                if (seed - seeds[0] + 1) % 2000 == 0:
                     print(f"seed {seed}: {len(classes)} classes of disagreement", flush=True)
     failures = summarize(len(seeds), tallies, abstentions, classes)
     print("FAIL: " + "; ".join(failures) if failures else "PASS")
