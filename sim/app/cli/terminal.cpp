@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <cstdio>
 #include <ctime>
 #include <utility>
@@ -21,13 +20,13 @@ namespace rejoin::app {
 
 namespace {
 
-std::atomic<std::chrono::steady_clock::time_point> interrupted_at{};
+std::atomic<double> interrupted_at = -1;  // in seconds; negative until then
 
 // timeout(1) signals the process and then its group, so signals in quick succession count as one.
 extern "C" void on_interrupt(int signal) {
-  const auto now = std::chrono::steady_clock::now();
+  const double now = progress_seconds();
   if (!is_interrupted()) interrupted_at = now;
-  if (now - interrupted_at.load() < std::chrono::seconds(1)) return;
+  if (now - interrupted_at < 1) return;
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
@@ -57,6 +56,7 @@ double seconds_left(const sim::FuzzProgress& progress) {
 }  // namespace
 
 Interruptible::Interruptible() {
+  (void)progress_seconds();  // its first call uses dlsym, which a signal handler must not
   struct ::sigaction action {};
   action.sa_handler = on_interrupt;
   ::sigaction(SIGINT, &action, &before_[0]);
@@ -68,7 +68,7 @@ Interruptible::~Interruptible() {
   ::sigaction(SIGTERM, &before_[1], nullptr);
 }
 bool is_interrupted() {
-  return interrupted_at.load() != std::chrono::steady_clock::time_point();
+  return interrupted_at >= 0;
 }
 
 std::string progress_text(const sim::FuzzProgress& progress) {

@@ -329,6 +329,10 @@ ExitStatus execute(const FuzzCommand& command) {
   for (const Job& job : *regressions) {
     if (status == ExitStatus::interrupted) break;
     const CampaignRecord& record = records.emplace_back(run_regression(job));
+    if (record.interrupted) {
+      status = ExitStatus::interrupted;
+      print_error(reports::campaign_verdict(record, {}));
+    }
     if (!failed(record)) continue;
     status = std::max(status, ExitStatus::not_as_expected);
     const std::string line =

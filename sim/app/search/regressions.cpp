@@ -2,6 +2,7 @@
 
 #include "reports/shell_word.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/app/cli/terminal.hpp"
 #include "sim/app/commit.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/explore/fuzz/tally.hpp"
@@ -23,6 +24,11 @@ CampaignRecord run_regression(const Job& job) {
   sim::SeedTally tally;
   sim::Workers worker({.count = 1}, sim::trial_work({.dispatch = guarded_dispatch()}));
   for (std::uint32_t n = 0; n < job.trials; ++n) {
+    if (is_interrupted()) {
+      record.interrupted = true;
+      record.stopped = "interrupted";
+      break;
+    }
     const std::uint64_t seed = job.first_seed + n;
     const auto answer = sim::ask(worker, sim::task_of_candidate(job.schedule(seed)));
     if (!answer) {

@@ -102,6 +102,14 @@ class Results(Folder):
         self.finish(130, search)
         self.assertRegex(self.read("junit"), r"interrupted after seeds 1\.\.\d+ of 1\.\.1000000")
 
+    def test_regressions_can_be_interrupted(self):
+        self.scenario(trials=10_000, check=["no-duplicate-nodes"])
+        search = self.start(*SEARCH, "--runs", 1, "--regression", "case.json", "--out=json=-", "--out=junit=junit")
+        self.assertIn("t0-t5", search.stdout.readline())
+        search.send_signal(signal.SIGINT)
+        self.assertIn("INTERRUPTED case", self.finish(130, search))
+        self.check_interrupted(["junit"])
+
     def test_each_report_of_a_comparison_says_that_it_was_interrupted(self):
         formats = ("text", "json", "csv", "markdown", "svg")
         for seconds in (0.5, 2, 8, 32):
