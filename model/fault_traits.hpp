@@ -36,6 +36,7 @@ struct FaultTraits {
   bool drains = false;         // the member that it removes first hands over its data
   bool reconfigures = false;   // it may start its targets with settings that do not fit
   bool is_cure = false;        // it is no suspect for a failure, so reruns keep it
+  bool only_notifies = false;  // its targets keep running, so nothing stays in force
 
   [[nodiscard]] FaultTraits with(const Params& params) const {
     FaultTraits out = *this;

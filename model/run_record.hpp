@@ -110,6 +110,10 @@ struct FaultRecord {
   std::string what{};  // `node-3 crashes`
   MonotonicTime at{};
   MonotonicTime until{};  // kForever if it never ended, and `at` if it takes no time
+  // A command that did not give its expected result has `failed`. It was `disturbed` instead if a
+  // fault was in force or a node was not ready while it ran.
+  enum class Command : std::uint8_t { none, succeeded, failed, disturbed };
+  Command command = Command::none;
 };
 
 // A time in which a node that had run was down.

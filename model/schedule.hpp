@@ -20,6 +20,7 @@
 #include "model/options.hpp"
 #include "model/params.hpp"
 #include "model/preload.hpp"
+#include "model/records/requests.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -295,6 +296,9 @@ struct Schedule {
   Expectation expect;
   Limits limits;
   Preload preload{};
+  // The requests of the scenario that the other members do not show, such as a fault that the
+  // nemesis left out. Like `file`, they only serve reports, and are not written to a scenario file.
+  std::vector<TestRequest> requests{};
 };
 
 }  // namespace rejoin

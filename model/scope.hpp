@@ -6,6 +6,7 @@
 #include <string>
 
 #include "model/fields.hpp"
+#include "model/records/requests.hpp"
 
 namespace rejoin {
 
@@ -37,12 +38,14 @@ struct VerdictScope {
   std::uint64_t faulted_runs = 0;    // a fault took effect
   std::uint64_t periodic_runs = 0;   // a periodic pass was scheduled
   std::uint64_t runs_with_pass = 0;  // a periodic pass ran
+  RequestLedger requests{};
 
   void add(const VerdictScope& later) {
     for (const auto runs :
          {&VerdictScope::checked, &VerdictScope::checked_after_fault, &VerdictScope::listed}) {
       for (const auto& [name, count] : later.*runs) (this->*runs)[name] += count;
     }
+    requests.add(later.requests);
     counted_runs += later.counted_runs;
     faulted_runs += later.faulted_runs;
     periodic_runs += later.periodic_runs;
@@ -59,7 +62,7 @@ struct VerdictScope {
   }
   friend bool operator==(const VerdictScope&, const VerdictScope&) = default;
   REJOIN_FIELDS(withdrawn, undecided, uncovered, excused, checked, checked_after_fault, listed,
-                counted_runs, faulted_runs, periodic_runs, runs_with_pass)
+                counted_runs, faulted_runs, periodic_runs, runs_with_pass, requests)
 };
 
 }  // namespace rejoin

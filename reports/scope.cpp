@@ -2,6 +2,7 @@
 
 #include "model/run_record.hpp"
 #include "model/text/listing.hpp"
+#include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
@@ -71,6 +72,31 @@ std::vector<std::string> ScopeReport::sentences() const {
   return out;
 }
 
+std::vector<std::string> ScopeReport::all_limits() const {
+  std::vector<std::string> out = gaps();
+  for (std::string& each : all_omission_sentences(scope.requests)) out.push_back(std::move(each));
+  return out;
+}
+
+std::vector<std::string> ScopeReport::overview() const {
+  std::vector<std::string> out = sentences();
+  for (std::string& each : omission_sentences(scope.requests)) out.push_back(std::move(each));
+  return out;
+}
+
+Json requests_json(const RequestLedger& requests) {
+  const auto reason = [](const Omission& each) {
+    return Json{{"why", each.why}, {"remedy", each.remedy}, {"runs", each.runs}};
+  };
+  return array_of(requests.outcomes, [&reason](const RequestOutcome& each) {
+    return Json{{"kind", to_name(each.kind)},
+                {"name", each.name},
+                {"runs", each.runs},
+                {"exercised", each.exercised},
+                {"not_exercised", object_of(each.omissions, reason)}};
+  });
+}
+
 Json ScopeReport::json() const {
   const auto reason = [](const VerdictScope::Gap& gap) {
     return Json{{"code", gap.code}, {"why", gap.why}, {"runs", gap.runs}};
@@ -85,7 +111,8 @@ Json ScopeReport::json() const {
           {"withdrawn", object_of(scope.withdrawn, reason)},
           {"undecided", object_of(scope.undecided, reason)},
           {"uncovered", object_of(scope.uncovered, anomaly)},
-          {"excused", object_of(scope.excused, excuse)}};
+          {"excused", object_of(scope.excused, excuse)},
+          {"requests", requests_json(scope.requests)}};
 }
 
 }  // namespace rejoin::reports

@@ -23,7 +23,13 @@ struct ScopeReport {
   // `briefly`: one line names the withdrawn guarantees, without their reasons.
   [[nodiscard]] std::vector<std::string> gaps(bool briefly = false) const;
   [[nodiscard]] std::vector<std::string> sentences() const;  // both
+  // The gaps and every request that was not exercised, for a full report.
+  [[nodiscard]] std::vector<std::string> all_limits() const;
+  // The sentences and the missed requests, for a page.
+  [[nodiscard]] std::vector<std::string> overview() const;
   [[nodiscard]] Json json() const;
 };
+
+[[nodiscard]] Json requests_json(const RequestLedger& requests);
 
 }  // namespace rejoin::reports

@@ -98,7 +98,7 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
     search_reports availability
     rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
-    procedures write_fates fault_ends first_screen)
+    procedures write_fates fault_ends first_screen omissions)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
@@ -114,6 +114,10 @@ rejoin_test("oracles/causes: the causes of generated failures are true" TIER ext
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin})
 rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 1000)
+rejoin_test("oracles/requests: a sample of searches reports every absent fault" TIER default
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 37)
+rejoin_test("oracles/requests: searches report every absent fault, and agree with single runs" TIER extended
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin})
 rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/metamorphic/commands.py ${rejoin})
 rejoin_test("oracles/procedures: the oracle tells good histories from bad ones" TIER default

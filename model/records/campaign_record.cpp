@@ -41,31 +41,21 @@ FailureHistory history_in(const CampaignRecord& record, const std::string& slug)
 
 std::vector<std::string> never_judged(const CampaignRecord& record) {
   std::vector<std::string> out;
-  if (!record.stopped.empty()) return out;
+  if (!record.stopped.empty() || record.is_regression) return out;
   for (const auto& [name, count] : record.judged) {
     if (count == 0 && !record.scope.undecided.contains(name)) out.push_back(name);
   }
   return out;
 }
 
-std::string why_inconclusive(const CampaignRecord& record) {
-  if (record.broke_off) return "the search stopped early: " + record.stopped;
-  if (record.unknown != 0 && record.groups.empty()) {
-    const auto& [name, gap] = *record.scope.undecided.begin();
-    return "no result for " + name + ", because " + gap.why + "; the first undecided seed is " +
-           std::to_string(record.first_unknown);
-  }
-  const std::string never = never_served(record.served);
-  if (!never.empty() && record.groups.empty()) {
-    return "the search proves nothing: " + never + " in any seed";
-  }
-  if (record.is_nemesis_idle && record.groups.empty())
-    return "the search proves nothing: the nemesis injected no fault in any seed";
-  if (record.ran != 0 || record.stopped.empty()) return {};
-  return "the search stopped before any seed had a result: " + record.stopped;
-}
-
 namespace {
+
+std::string why_undecided(const CampaignRecord& record) {
+  if (record.unknown == 0 || record.scope.undecided.empty()) return {};
+  const auto& [name, gap] = *record.scope.undecided.begin();
+  return "no result for " + name + ", because " + gap.why + "; the first undecided seed is " +
+         std::to_string(record.first_unknown);
+}
 
 bool stays_undecided(const ReplayedFailure& saved) {
   using enum ReplayedFailure::Outcome;
@@ -87,19 +77,40 @@ bool found_failure(const CampaignRecord& record) {
 
 }  // namespace
 
+SearchConclusion conclusion_of(const CampaignRecord& record) {
+  SearchFindings search{
+      .ran = record.ran,
+      .stopped = record.stopped,
+      .broke_off = record.broke_off,
+      .is_interrupted = record.interrupted && record.ran <= record.last_seed - record.first_seed,
+      .has_failure = found_failure(record),
+      .has_undecided = is_undecided(record),
+      .why_undecided = why_undecided(record)};
+  // Each run of a regression file has to prove something by itself, or it counts as a failure.
+  if (record.is_regression) return decide_search(search);
+  search.vacuous = record.vacuous;
+  search.first_vacuous = record.first_vacuous;
+  search.has_checked =
+      record.scope.counted_runs == 0 ||
+      std::ranges::any_of(record.judged, [](const auto& each) { return each.second != 0; });
+  search.never_served = never_served(record.served);
+  search.is_nemesis_idle = record.is_nemesis_idle;
+  search.requests = record.scope.requests;
+  search.has_unreached_goal = !never_judged(record).empty();
+  return decide_search(search);
+}
+
+std::string why_inconclusive(const CampaignRecord& record) {
+  return conclusion_of(record).reason.says;
+}
+
 bool failed(const CampaignRecord& record) {
-  return found_failure(record) || is_undecided(record) || !never_judged(record).empty() ||
-         !why_inconclusive(record).empty();
+  const SearchVerdict verdict = conclusion_of(record).verdict;
+  return verdict == SearchVerdict::interrupted ? record.ran == 0 : verdict != SearchVerdict::pass;
 }
 
 std::string verdict_of(const CampaignRecord& record) {
-  if (found_failure(record) || record.broke_off) return "fail";
-  if (record.interrupted && record.ran == 0) return "interrupted";
-  if (is_undecided(record)) return "unknown";
-  if (record.is_nemesis_idle || !never_served(record.served).empty()) return "vacuous";
-  if (failed(record)) return "fail";
-  const bool is_short = record.ran <= record.last_seed - record.first_seed;
-  return record.interrupted && is_short ? "interrupted" : "pass";
+  return std::string(to_name(conclusion_of(record).verdict));
 }
 
 }  // namespace rejoin

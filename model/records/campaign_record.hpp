@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 #include "model/records/feature_coverage.hpp"
+#include "model/records/search_verdict.hpp"
 #include "model/scope.hpp"
 
 namespace rejoin {
@@ -153,6 +154,8 @@ struct CampaignRecord {
   FeatureCoverage features{};
   std::vector<FailureGroup> undecided{};  // like `groups`, for the seeds that are UNKNOWN
   std::set<std::string> main_checks{};    // the main guarantees and workload checkers in `scope`
+  std::string first_vacuous{};            // as in SearchFindings
+  bool is_regression = false;  // It ran a file with its expectations, as `rejoin run` would.
 };
 
 // The failures, and then the groups of undecided seeds.
@@ -162,14 +165,10 @@ struct CampaignRecord {
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was
 // stopped: more seeds might have.
 [[nodiscard]] std::vector<std::string> never_judged(const CampaignRecord& record);
-// Why it cannot pass even if no seed failed: it broke off, ran no seed at all, has an undecided
-// seed, injected no fault, or no write or no read ever succeeded. Empty: it can.
+[[nodiscard]] SearchConclusion conclusion_of(const CampaignRecord& record);
+// These are views of the conclusion: its sentence, whether it needs attention, and its name.
 [[nodiscard]] std::string why_inconclusive(const CampaignRecord& record);
-// The verdict, for the exit status and every report: a seed failed, what was saved before still
-// does, an invariant was never judged, or the campaign is inconclusive.
 [[nodiscard]] bool failed(const CampaignRecord& record);
-// For reports: `pass`, `fail`, `unknown` or `vacuous` as why_inconclusive explains,
-// or `interrupted` if a signal ended it before its last seed and nothing had failed.
 [[nodiscard]] std::string verdict_of(const CampaignRecord& record);
 
 }  // namespace rejoin

@@ -77,7 +77,7 @@ struct StepLag {
 // How far a run came. Only a whole one says what a strategy costs.
 enum class RunEnd : std::uint8_t {
   whole,      // every step fired
-  cut_short,  // a step never fired, so the strategy did not meet what the others met
+  cut_short,  // a step never fired or a command failed, so the runs are not comparable
   unbounded,  // the bound on events or virtual time was reached
   died,       // with its process; or the seed gave no schedule
   vacuous,    // no write or no read succeeded, and nothing explains that
@@ -105,9 +105,10 @@ struct ComparedRun {
   // Only of a run that disqualifies its candidate: the invariant, and the cause as `run` gives it.
   std::string explained{};
   std::string why{};
+  RequestLedger requests{};
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
   REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,
-                promises_checked, details, late_period, is_replayable, explained, why)
+                promises_checked, details, late_period, is_replayable, explained, why, requests)
 };
 
 // The field that chooses one of the `incidents` of a file. A comparison varies it.

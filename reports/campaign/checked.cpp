@@ -63,14 +63,23 @@ std::string rare_checks_warning(const CampaignRecord& record) {
     return "";
   const Texts never = never_judged(record);  // These fail the search, with their own message.
   std::string names;
+  bool precedes_faults = false;
   for (const auto& [name, seeds] : checked_in(record)) {
-    if (scope.listed.contains(name) && is_rare(seeds, scope.counted_runs) &&
-        std::ranges::count(never, name) == 0)
-      append_item(names, fmt::format("{} ({})", name, counted(seeds, "seed")));
+    if (!scope.listed.contains(name) || !is_rare(seeds, scope.counted_runs) ||
+        std::ranges::count(never, name) != 0)
+      continue;
+    append_item(names, fmt::format("{} ({})", name, counted(seeds, "seed")));
+    precedes_faults |=
+        scope.checked.contains(name) && !is_rare(scope.checked.at(name), scope.counted_runs);
   }
   if (names.empty()) return "";
-  return fmt::format("under {}% of the seeds checked {}{}.", kRarePercent, names,
-                     scope.faulted_runs == 0 ? "" : " after a fault");
+  const bool has_nemesis =
+      std::ranges::count(scope.requests.outcomes, RequestKind::fault, &RequestOutcome::kind) != 0;
+  return fmt::format("under {}% of the seeds checked {}{}.{}", kRarePercent, names,
+                     scope.faulted_runs == 0 ? "" : " after a fault",
+                     has_nemesis && precedes_faults
+                         ? " Lower `nemesis.from`, so that faults meet the workload."
+                         : "");
 }
 
 }  // namespace

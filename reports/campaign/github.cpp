@@ -7,6 +7,7 @@
 #include "reports/campaign/checked.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
+#include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
 
@@ -73,6 +74,8 @@ std::string markdown_of(const CampaignRecord& record) {
   Texts important = regression_texts(record);
   if (record.interrupted && failed(record)) important.emplace_back("The search was interrupted.");
   if (std::string why = why_inconclusive(record); !why.empty()) important.push_back(why);
+  for (const std::string& each : omission_sentences(record.scope.requests))
+    important.push_back(each);
   for (const std::string& each : coverage_warnings(record)) important.push_back("Warning: " + each);
   for (const std::string& each : important) out += fmt::format("**{}**\n\n", markdown_cell(each));
   out += markdown_groups("failure", record.groups) + markdown_groups("undecided", record.undecided);
@@ -105,6 +108,14 @@ std::string campaign_github(const std::vector<CampaignRecord>& records) {
     lines[kShown - 1] = fmt::format("::error title=More::and {} more failures; see the summary\n",
                                     lines.size() - kShown + 1);
     lines.resize(kShown);
+  }
+  for (const CampaignRecord& record : records) {
+    namespace report = campaign_report;
+    const std::string omissions = join(omission_sentences(record.scope.requests), "\n");
+    if (omissions.empty()) continue;
+    lines.push_back(fmt::format("::warning file={},title=Not exercised::{}\n",
+                                report::workflow_escaped(record.file, report::kInProperty),
+                                report::workflow_escaped(omissions, report::kInMessage)));
   }
   if (std::ranges::any_of(records, &CampaignRecord::interrupted))
     lines.emplace_back("::warning title=Interrupted::The search was interrupted.\n");

@@ -8,6 +8,7 @@
 #include "reports/campaign/project_history.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
+#include "reports/requests.hpp"
 #include "reports/scope.hpp"
 
 namespace rejoin::reports {
@@ -70,6 +71,7 @@ Json record_json(const CampaignRecord& record) {
           {"last_seed", record.last_seed},
           {"ran", record.ran},
           {"verdict", verdict_of(record)},
+          {"verdict_code", conclusion_of(record).reason.code},
           {"passed", record.passed},
           {"vacuous", record.vacuous},
           {"failed", record.failed},
@@ -165,6 +167,8 @@ Json page_json(const CampaignRecord& record, std::string_view version) {
       coverage.push_back({{"fault", fault}, {"phase", phase}, {"n", n}});
     }
   }
+  Texts warnings = omission_sentences(record.scope.requests);
+  for (const std::string& each : coverage_warnings(record)) warnings.push_back(each);
   return {{"kind", "campaign"},
           {"rejoin", version},
           {"scenario", record.scenario},
@@ -183,7 +187,7 @@ Json page_json(const CampaignRecord& record, std::string_view version) {
           {"unknown", record.unknown},
           {"checked", checked_json(checked_report(record, true))},
           {"all_checked", checked_json(checked_report(record, false))},
-          {"warnings", coverage_warnings(record)},
+          {"warnings", warnings},
           {"undecided", array_of(record.undecided, page_failure_json)},
           {"failures", array_of(record.groups, page_failure_json)},
           {"rate", rate_json(record)},

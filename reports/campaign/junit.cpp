@@ -9,6 +9,7 @@
 #include "reports/campaign/checked.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
+#include "reports/requests.hpp"
 
 namespace rejoin::reports {
 namespace campaign_report {
@@ -65,7 +66,10 @@ void add_cases(Suite& suite, const CampaignRecord& record) {
   }
   for (const Unreached& each : record.unreached)
     skip("reached: " + each.what, unreached_text(each));
-  const std::uint64_t passed = record.is_nemesis_idle ? 0 : record.passed - record.vacuous;
+  if (const Texts omissions = omission_sentences(record.scope.requests); !omissions.empty())
+    skip("requests that were not exercised", join(omissions, " "));
+  const std::uint64_t passed =
+      conclusion_of(record).verdict == SearchVerdict::vacuous ? 0 : record.passed - record.vacuous;
   suite.add(fmt::format("{} seeds that passed", passed), record.file);
   constexpr std::size_t kWidth = 100;
   Page page(kWidth, false);

@@ -7,6 +7,7 @@
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
 #include "reports/campaign/wording.hpp"
+#include "reports/requests.hpp"
 #include "reports/terminal/screen.hpp"
 #include "reports/values.hpp"
 
@@ -140,6 +141,20 @@ void add_coverage(Page& page, const CampaignRecord& record) {
     unreached.rows.push_back({{each.what, Paint::warn}, {each.how}});
   }
   add_table(page, unreached);
+
+  const Texts omissions = all_omission_sentences(record.scope.requests);
+  if (!omissions.empty()) page.blank();
+  for (const std::string& each : omissions) page.paragraph(each, 2, 4, Paint::warn);
+}
+
+// Failures and other files need the room, so then only the settings are worth a line.
+Texts brief_omissions(const CampaignRecord& record, const CampaignTextOptions& options) {
+  const bool has_room = all_groups(record).empty() && (options.files <= 2 || failed(record));
+  const Texts named = never_judged(record);
+  return brief_omission_sentences(record.scope, [&](const RequestOutcome& each) {
+    return each.is_ruled_out() ||
+           (has_room && is_missed(each) && std::ranges::count(named, each.name) == 0);
+  });
 }
 
 // A brief verdict has a bounded length, and includes the warnings that the full report has in its
@@ -165,10 +180,14 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   }
   if (!record.stopped.empty()) reasons.push_back("Stopped early: " + record.stopped + ".");
   for (const std::string& name : never_judged(record)) {
-    reasons.push_back("Failed: " + never_judged_text(record, name) + ".");
+    reasons.push_back((verdict == "VACUOUS" ? "Not exercised: " : "Failed: ") +
+                      never_judged_text(record, name) + ".");
   }
   add(reasons, failed(record) ? Paint::bad : Paint::plain);
   add(regression_texts(record), Paint::bad);
+  // These are never cut, because they end with the setting to change.
+  for (const std::string& each : brief ? brief_omissions(record, options) : Texts{})
+    page.paragraph(each, 0, 2, Paint::warn);
   // A failure needs the room for its cause, and several files share the screen.
   if (!brief || all_groups(record).empty()) {
     if (!record.features.pairs.empty()) add({pairs_text(record.features)}, Paint::plain);

@@ -1,9 +1,11 @@
 // The runs of a comparison as CSV (RFC 4180), for spreadsheets.
+#include <algorithm>
 #include <set>
 
 #include "model/text/listing.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "reports/csv_row.hpp"
+#include "reports/requests.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
@@ -29,6 +31,9 @@ std::string comparison_csv(const ComparisonRecord& record) {
   for (const std::string& metric : metrics) csv.field(metric);
   if (record.scale > 1) csv.field("estimated_at_scale");
   if (!record.stopped.empty()) csv.field("stopped");
+  const bool has_omissions = std::ranges::any_of(
+      record.runs, [](const ComparedRun& run) { return !omission_codes(run.requests).empty(); });
+  if (has_omissions) csv.field("not_exercised");
   csv.end_row();
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     for (const auto& [cell, seed, run] : positions_of(record, s)) {
@@ -40,6 +45,7 @@ std::string comparison_csv(const ComparisonRecord& record) {
       for (const std::string& metric : metrics) csv.field(metric_value(run, metric));
       if (record.scale > 1) csv.field(std::uint64_t{record.scale});
       if (!record.stopped.empty()) csv.field(record.stopped);
+      if (has_omissions) csv.field(omission_codes(run.requests));
       csv.end_row();
     }
   }

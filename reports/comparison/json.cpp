@@ -10,9 +10,11 @@
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
+#include "reports/comparison/omissions.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 #include "reports/run/units.hpp"
+#include "reports/scope.hpp"
 
 namespace rejoin::reports {
 
@@ -107,11 +109,15 @@ Json strategy_json(const ComparisonRecord& record, const Analysis& analysis, std
   const auto promises = [](const Outcome& cell) { return to_name(cell.promises()); };
   const auto summaries = [](const Outcome& cell) { return object_of(cell.metrics, summary_json); };
   const auto run = [&](const RunPosition& at) { return run_json(record, s, at); };
+  Json requests = Json::array();
+  for (std::size_t cell = 0; cell < record.cells(); ++cell)
+    requests.push_back(requests_json(requests_in(record, s, cell)));
   return {{"name", strategy.name},
           {"front", strategy.all.front},
           {"front_by_cell", array_of(strategy.cells, &Outcome::front)},
           {"promises", promises(strategy.all)},
           {"promises_by_cell", array_of(strategy.cells, promises)},
+          {"requests_by_cell", std::move(requests)},
           {"died", failed(RunEnd::died)},
           {"unbounded", failed(RunEnd::unbounded)},
           {"cut_short", failed(RunEnd::cut_short)},
@@ -369,6 +375,7 @@ Json document(const ComparisonRecord& record, const Analysis& analysis, Reader r
           {"verdict", verdict_of(record, analysis)},
           {"simulation_version", kSimulationVersion},
           {"reasons", array_of(reasons_of(record, analysis), reason)},
+          {"not_exercised", comparison_omissions(record)},
           {"reference", record.strategies[record.reference]},
           {"first_seed", record.first_seed},
           {"seeds", record.seeds},

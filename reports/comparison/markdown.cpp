@@ -1,4 +1,5 @@
 // A comparison as GitHub Flavored Markdown, for a pull request.
+#include "reports/comparison/omissions.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/markup.hpp"
 
@@ -33,6 +34,7 @@ std::string comparison_markdown(const ComparisonRecord& record, const Analysis& 
   if (!record.stopped.empty()) out += "\n**" + stopped_text(record) + "**\n";
   if (analysis.failed) out += "\n";
   for (const auto& why : reasons_of(record, analysis)) out += "- " + markdown_cell(why.text) + "\n";
+  for (const auto& each : comparison_omissions(record)) out += "\n" + markdown_cell(each) + "\n";
   for (const auto& [title, table, notes] : wide_sections(record, analysis)) {
     if (!title.empty()) out += "\n#### " + markdown_cell(title) + "\n";
     if (!table.rows.empty()) out += comparison_markdown_table(table);

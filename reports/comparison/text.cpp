@@ -11,6 +11,7 @@
 
 #include "reports/comparison/advice.hpp"
 #include "reports/comparison/breakdown.hpp"
+#include "reports/comparison/omissions.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/terminal/screen.hpp"
 
@@ -33,6 +34,7 @@ class ComparisonText {
   std::string full() {
     verdict();
     if (!record_.about.empty()) page_.paragraph(record_.about);
+    omissions(detail_);
     for (const auto& [title, table, notes] : full_sections(record_, analysis_)) {
       page_.section(title);
       if (!table.rows.empty()) page_.table(table);
@@ -49,6 +51,7 @@ class ComparisonText {
 
   std::string brief() {
     verdict();
+    omissions(2);
     if (record_.goal.is_asked) {
       candidates();
     } else {
@@ -103,6 +106,16 @@ class ComparisonText {
       reasons[why.kind].push_back("- " + why.text);
     for (const auto& [kind, sentences] : reasons) say_some(sentences, Paint::bad, sentences.size());
     if (!record_.stopped.empty()) say(stopped_text(record_), Paint::warn);
+  }
+
+  // A sentence is never cut, because it ends with the setting to change.
+  void omissions(std::size_t most) {
+    std::vector<std::string> sentences = comparison_omissions(record_);
+    if (sentences.size() > most) {
+      sentences[most - 1] += fmt::format(" [{} more with -v]", sentences.size() - most);
+      sentences.resize(most);
+    }
+    for (const std::string& each : sentences) page_.paragraph(each, 0, 2, Paint::warn);
   }
 
   void recommendation() {

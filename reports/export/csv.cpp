@@ -5,6 +5,7 @@
 
 #include "reports/csv_row.hpp"
 #include "reports/measured/measured.hpp"
+#include "reports/requests.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/tables.hpp"
 #include "reports/values.hpp"
@@ -29,8 +30,10 @@ CsvRows csv_with_header(const std::vector<std::string>& names) {
 std::string metrics_csv(const std::vector<std::vector<RunRecord>>& files) {
   std::set<std::string> names;
   bool any_own = false;
+  bool has_omissions = false;
   for (const RunRecord& record : files | ranges::views::join) {
     for (const auto& [name, value] : record.metrics) names.insert(name);
+    has_omissions = has_omissions || !omission_codes(record.scope.requests).empty();
     any_own = any_own || !record.system.empty();
   }
   std::vector<std::string> header = {"file",     "scenario", "seed",   "sync",
@@ -41,6 +44,7 @@ std::string metrics_csv(const std::vector<std::vector<RunRecord>>& files) {
   names.erase("bytes");
   header.insert(header.end(), names.begin(), names.end());
   if (any_own) header.emplace_back("system");
+  if (has_omissions) header.emplace_back("not_exercised");
   CsvRows csv = csv_with_header(header);
   for (const RunRecord& record : files | ranges::views::join) {
     const bool is_own = !record.system.empty();
@@ -51,6 +55,7 @@ std::string metrics_csv(const std::vector<std::vector<RunRecord>>& files) {
     csv.field(record.bytes).field(record.violations.size());
     for (const std::string& name : names) csv.field(metric_value(record, name));
     if (any_own) csv.field(record.system);
+    if (has_omissions) csv.field(omission_codes(record.scope.requests));
     csv.end_row();
   }
   return csv.take();

@@ -10,6 +10,7 @@
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
+#include "reports/requests.hpp"
 
 namespace rejoin::reports {
 
@@ -21,7 +22,7 @@ const std::vector<SarifRule>& other_rules() {
       {"crash", "no run crashes the simulator", ""},
       {"hang", "every run ends", "A run counts as hung after one minute of CPU time."},
       {"inconclusive", "a search runs its seeds",
-       "The search was aborted, or stopped before any seed had a result."},
+       "The search was aborted, stopped before any seed had a result, or proved nothing."},
       {"never-judged", "every invariant has something to check",
        "An invariant that never checked anything proves nothing. Run more seeds, or remove it from "
        "`check`."},
@@ -164,7 +165,7 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
 }  // namespace
 
 std::string sarif(const std::vector<SarifFailure>& failures, const SarifTool& tool,
-                  bool is_interrupted) {
+                  bool is_interrupted, const std::vector<std::string>& warnings) {
   const std::vector<SarifRule> rules = rules_of(failures, tool);
   const Json described = array_of(rules, rule_json);
   const Json results = array_of(failures, [&](const SarifFailure& failure) {
@@ -183,12 +184,21 @@ std::string sarif(const std::vector<SarifFailure>& failures, const SarifTool& to
     out["runs"][0]["invocations"][0] = {{"executionSuccessful", false},
                                         {"exitCodeDescription", "interrupted"}};
   }
+  for (const std::string& each : warnings) {
+    Json& invocation = out["runs"][0]["invocations"][0];
+    invocation["executionSuccessful"] = !is_interrupted;
+    invocation["toolExecutionNotifications"].push_back(
+        {{"level", "warning"}, {"message", {{"text", message_text(each)}}}});
+  }
   return dumped(out, 2) + "\n";
 }
 
 std::string campaign_sarif(const std::vector<CampaignRecord>& records, const SarifTool& tool) {
   std::vector<SarifFailure> all;
+  std::vector<std::string> warnings;
   for (const CampaignRecord& record : records) {
+    for (const std::string& each : omission_sentences(record.scope.requests))
+      warnings.push_back(record.file + ": " + each);
     const std::size_t first = all.size();
     for (const FailureGroup& group : all_groups(record)) {
       SarifFailure& failure = all.emplace_back(SarifFailure{group.what, group.slug, group.says});
@@ -212,7 +222,7 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
       if (history.has_returned()) all[i].says += "\nregression: " + history.text();
     }
   }
-  return sarif(all, tool, std::ranges::any_of(records, &CampaignRecord::interrupted));
+  return sarif(all, tool, std::ranges::any_of(records, &CampaignRecord::interrupted), warnings);
 }
 
 }  // namespace rejoin::reports

@@ -47,8 +47,10 @@ struct SarifFailure {
   std::string reproduce = {};              // the command that shows it; may be empty
 };
 
+// `warnings` become notifications of the tool, because they are no findings about the code.
 [[nodiscard]] std::string sarif(const std::vector<SarifFailure>& failures, const SarifTool& tool,
-                                bool is_interrupted = false);
+                                bool is_interrupted = false,
+                                const std::vector<std::string>& warnings = {});
 // Each way of failing of each campaign; what was saved before and still fails, too.
 [[nodiscard]] std::string campaign_sarif(const std::vector<CampaignRecord>& records,
                                          const SarifTool& tool);

@@ -7,6 +7,7 @@
 #include "model/text/listing.hpp"
 #include "reports/markup.hpp"
 #include "reports/measured/measured.hpp"
+#include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/tables.hpp"
@@ -100,7 +101,7 @@ std::string one_run(const RunRecord& record) {
   std::string out =
       fmt::format("### {}, seed {}: {}\n\n{}\n\n", markdown_cell(record.scenario), record.seed,
                   to_name(record.verdict), markdown_cell(verdict_sentence(record)));
-  for (const std::string& line : ScopeReport{record.judged, record.scope}.sentences())
+  for (const std::string& line : ScopeReport{record.judged, record.scope}.overview())
     out += markdown_cell(line) + "\n\n";
   out += steps_of(record) + reads_of(record) + violations_of(record);
   std::vector<std::string> titles = {"sync",          "repair bytes", "bytes",
@@ -161,6 +162,10 @@ std::string markdown_report(const std::vector<std::vector<RunRecord>>& files) {
                           std::string(to_name(record.verdict)), verdict_sentence(record),
                           metric_of(record, "repair_bytes"), metric_of(record, "missing_reads"),
                           metric_of(record, "stale_reads"), to_hex(record.digest)});
+  }
+  for (const std::vector<RunRecord>& trials : files) {
+    for (const std::string& each : omission_sentences(sums_of(trials).scope.requests))
+      rows += "\n" + markdown_cell(trials.front().scenario + ": " + each) + "\n";
   }
   return measurements +
          fmt::format("### {}: {} as expected, {} not\n\n", counted(runs, "run"), passed,

@@ -328,7 +328,7 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
           {"seed", record.seed},
           {"verdict", to_name(record.verdict)},
           {"says", verdict_sentence(record)},
-          {"scope", ScopeReport{record.judged, record.scope}.sentences()},
+          {"scope", ScopeReport{record.judged, record.scope}.overview()},
           {"simulation_version", kSimulationVersion},
           {"digest", to_hex(record.digest)},
           {"virtual_ns", ns(record.virtual_end)},

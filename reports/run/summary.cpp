@@ -8,6 +8,7 @@
 
 #include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
+#include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
@@ -156,6 +157,15 @@ std::string checked_text(const std::vector<RunRecord>& trials) {
   return ScopeReport{sums.judged, sums.scope, trials.size()}.checked();
 }
 
+// One seed is not meant to have every fault of its nemesis, so those that other seeds may have are
+// news only if there was no fault at all. Idle steps and invariants have their own lines.
+std::vector<std::string> omissions_of_run(const VerdictScope& scope) {
+  return brief_omission_sentences(scope, [&scope](const RequestOutcome& each) {
+    return each.is_ruled_out() ||
+           (is_missed(each) && scope.faulted_runs == 0 && each.kind == RequestKind::fault);
+  });
+}
+
 // Everything that limits the meaning of a PASS.
 std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   const TrialSums sums = sums_of(trials);
@@ -181,6 +191,8 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
       kinds, [](const auto& kind) { return kind.first.code == kReplayMayDiffer; });
   std::vector<std::string> out = ScopeReport{sums.judged, sums.scope, trials.size()}.gaps(
       worst_verdict(trials) != Verdict::pass);
+  const std::vector<std::string> omissions = omissions_of_run(sums.scope);
+  out.insert(out.begin(), omissions.begin(), omissions.end());
   for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
     // A short reason names a setting, and stays. The whole list of conditions is for -v.
     if (warning.code == "condition-unmet" &&
@@ -292,6 +304,7 @@ std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextO
   const TrialSums sums = sums_of(trials);
   const bool warns =
       !ScopeReport{sums.judged, sums.scope, trials.size()}.gaps().empty() ||
+      !omissions_of_run(sums.scope).empty() ||
       std::ranges::any_of(trials, [](const RunRecord& each) { return !each.warnings.empty(); });
   if (!caveats.empty())
     verdict.text.insert(verdict.text.find(": "), warns ? " (with warnings)" : " (with notes)");

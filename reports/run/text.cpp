@@ -341,7 +341,7 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
     if (record.causes.contains(each)) each += ". Why: " + record.causes.at(each) + ".";
   }
   put_list(page, "Missed expectations", missed, Paint::bad);
-  put_list(page, "Limits of this verdict", ScopeReport{record.judged, record.scope}.gaps(),
+  put_list(page, "Limits of this verdict", ScopeReport{record.judged, record.scope}.all_limits(),
            Paint::warn);
   put_list(page, "Warnings", record.warnings, Paint::warn);
   put_cost(page, record);

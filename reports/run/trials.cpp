@@ -168,7 +168,8 @@ std::string text_report(const std::vector<RunRecord>& trials, const TextOptions&
   put_violations(page, ordered);
   put_lines(page, "Missed expectations", ordered, &RunRecord::unmet, Paint::bad);
   const TrialSums all = sums_of(trials);
-  const std::vector<std::string> gaps = ScopeReport{all.judged, all.scope, trials.size()}.gaps();
+  const std::vector<std::string> gaps =
+      ScopeReport{all.judged, all.scope, trials.size()}.all_limits();
   if (!gaps.empty()) page.section("Limits of this verdict");
   for (const std::string& gap : gaps) page.paragraph("- " + gap, 2, 4, Paint::warn);
   put_lines(page, "Warnings", ordered, &RunRecord::warnings, Paint::warn);

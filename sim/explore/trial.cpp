@@ -10,7 +10,6 @@
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/explore/shrink/focus.hpp"
-#include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/run/verdict.hpp"
@@ -238,8 +237,9 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   if (record.reason.code == kSetupFailed) return without_setup(record);
   // A fault may defeat an operator's step in some seeds, but not in all.
   for (const FaultRecord& step : record.faults) {
-    if (step.may_miss || Faults::find(step.fault)->traits.command.empty()) continue;
-    record.judged["step \"" + step.label + '"'] = step.did != 0 && step.did == step.touched ? 1 : 0;
+    if (step.may_miss || step.command == FaultRecord::Command::none) continue;
+    record.judged["step \"" + step.label + '"'] =
+        step.command == FaultRecord::Command::disturbed ? 0 : 1;
   }
   Trial out{.seed = schedule.seed,
             .verdict = record.verdict,

@@ -34,6 +34,12 @@ std::string says(const Params& params) {
          " gets SIG" + params.get<std::string>("signal");
 }
 
+void refine(const Params& params, FaultTraits& traits) {
+  if (!params.has("signal")) return;
+  const auto& name = params.get<std::string>("signal");
+  traits.only_notifies = name == "HUP" || name == "USR1" || name == "USR2" || name == "CONT";
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "signal",
      .help =
@@ -56,6 +62,7 @@ std::string says(const Params& params) {
                  .lasts = "500ms..8s",
                  .values = {{"target", "random"}, {"signal", "{ pick: [KILL, TERM, STOP] }"}},
                  .out = "target"},
+     .traits = {.refine = refine},
      .example = "cluster:\n"
                 "  system:\n"
                 "    program: ./server --listen {address}:8080\n"

@@ -13,12 +13,14 @@
 #include "sim/invariants/judges.hpp"
 #include "sim/kernel/network/network.hpp"
 #include "sim/kernel/resident.hpp"
+#include "sim/run/accounting.hpp"
 #include "sim/run/anomalies.hpp"
 #include "sim/run/causes/outages.hpp"
 #include "sim/run/causes/provenance.hpp"
 #include "sim/run/check_counts.hpp"
 #include "sim/run/metrics/cluster_metrics.hpp"
 #include "sim/run/observers/activity.hpp"
+#include "sim/run/observers/command_watch.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/incidents.hpp"
 #include "sim/run/observers/phase_tracker.hpp"
@@ -104,6 +106,7 @@ class Runner final : public KernelListener {
         timeline_(schedule, kernel_, judges_.world(), observers_),
         last_phase_(view_, kernel_, timeline_, aftermath_) {
     observers_.add(last_phase_);
+    observers_.add(commands_);
     if (FinalReads::are_retried(schedule)) final_reads_.emplace(schedule, kernel_, timeline_);
     aftermath_.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); };
     aftermath_.schedule = &schedule;
@@ -400,10 +403,7 @@ class Runner final : public KernelListener {
   }
 
   void finish(End end) {
-    for (const Diagnosis& missed : timeline_.unmet()) {
-      options_.expectations ? record_.add_unmet(missed) : record_.warn(missed);
-    }
-    if (!timeline_.first_excused().code.empty()) record_.warn(timeline_.first_excused());
+    commands_.add_to(record_, timeline_, options_.expectations);
     note_unfired();
     const WriteTally writes =
         anomalies_.tally(aftermath_.replica_reads, end == End::settled || end == End::cut_short);
@@ -460,6 +460,7 @@ class Runner final : public KernelListener {
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
     check_counts_.add_to(record_);
+    record_.scope.requests = account_for_requests(schedule_, record_);
     observers_.notify(&RunObserver::on_end, record_);
   }
 
@@ -540,6 +541,7 @@ class Runner final : public KernelListener {
   Observers observers_;
   Kernel kernel_;
   MachineView machines_;
+  CommandWatch commands_{schedule_, kernel_};
   Setup setup_;
   Timeline timeline_;
   LastPhase last_phase_;

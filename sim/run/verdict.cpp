@@ -163,15 +163,16 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
       record.warn({"doubtful-setting", std::move(doubt)});
     warn_of_rebalancing(schedule, record);
   }
-  RunFindings findings{.end = end,
-                       .violations = record.violations,
-                       .scope = record.scope,
-                       .warnings = record.diagnoses,
-                       .vacuous = reasons_for_vacuity(schedule, record),
-                       .has_checked = !record.judged.empty() || !schedule.expect.metrics.empty(),
-                       .may_be_vacuous = schedule.expect.nothing,
-                       .limits = schedule.limits,
-                       .expected = schedule.expect.violates};
+  RunFindings findings{
+      .end = end,
+      .violations = record.violations,
+      .scope = record.scope,
+      .warnings = record.diagnoses,
+      .vacuous = reasons_for_vacuity(schedule, record),
+      .has_checked = !record.judged.empty() || (expectations && !schedule.expect.metrics.empty()),
+      .may_be_vacuous = schedule.expect.nothing,
+      .limits = schedule.limits,
+      .expected = schedule.expect.violates};
   for (const std::string& missed : record.unmet)
     findings.unmet.push_back(record.diagnosis_of(missed));
   Conclusion conclusion = decide(findings);

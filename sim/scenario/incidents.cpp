@@ -56,7 +56,8 @@ std::vector<std::string> incident_names(const Tree* incidents, Problems& problem
 }  // namespace
 
 std::vector<Override> apply_incident(Tree& file, const std::vector<Override>& overrides,
-                                     const Vocabulary& vocabulary, Problems& problems) {
+                                     const Vocabulary& vocabulary, std::string& chosen_name,
+                                     Problems& problems) {
   std::vector<Override> others;
   for (const Override& each : overrides) {
     const std::string section = each.path.substr(0, each.path.find('.'));
@@ -76,6 +77,7 @@ std::vector<Override> apply_incident(Tree& file, const std::vector<Override>& ov
                  names.empty() ? "the scenario has no `incidents`" : known_hint(name->text, names));
     return others;
   }
+  chosen_name = name->text;
   Tree changes = *chosen;
   use_stored_names(changes, problems);
   settle_labels(changes, /*may_number=*/file.find("timeline") == nullptr, problems);

@@ -13,6 +13,6 @@ namespace rejoin::sim {
 [[nodiscard]] std::vector<Override> apply_incident(Tree& file,
                                                    const std::vector<Override>& overrides,
                                                    const Vocabulary& vocabulary,
-                                                   Problems& problems);
+                                                   std::string& chosen_name, Problems& problems);
 
 }  // namespace rejoin::sim

@@ -37,6 +37,7 @@ struct Scenario::Impl {
   Measurements measurements;
   std::vector<std::string> notes;
   std::vector<Diagnosis> warnings;
+  std::string incident;  // the one that was chosen, if any
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
   std::optional<Undrawn> undrawn;
   std::unique_ptr<const FeatureSpace> features;
@@ -287,6 +288,16 @@ tl::expected<Schedule, Diagnostics> Scenario::vary(const Variation& variation,
       read_schedule(*impl_, variation, windows, drawn != nullptr ? *drawn : unwanted, problems);
   if (!problems.empty()) return tl::unexpected(problems.take());
   draw_machines(impl_->tree, variation.picks, schedule);
+  if (!impl_->incident.empty())
+    schedule.requests.push_back({.kind = RequestKind::incident, .name = impl_->incident});
+  for (const std::string& name : impl_->question.incidents) {
+    schedule.requests.push_back(
+        {.kind = RequestKind::incident,
+         .name = name,
+         .omission = Omission{Omission::Cause::settings, "no-incident-chosen",
+                              "only `rejoin compare` runs all incidents",
+                              "add --set incident=" + impl_->question.incidents.front()}});
+  }
   schedule.file = impl_->file;
   schedule.seed = variation.weather;
   if (!impl_->about.empty()) schedule.about = impl_->about;
@@ -393,7 +404,9 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
     if (!about.empty()) tree->set("about", make_scalar(about, tree->mark));
   }
 
-  const std::vector<Override> overrides = apply_incident(*tree, given, vocabulary, problems);
+  std::string incident;
+  const std::vector<Override> overrides =
+      apply_incident(*tree, given, vocabulary, incident, problems);
   if (!problems.empty()) return tl::unexpected(problems.take());
   // The steps may all be in the incidents.
   if (tree->find("incidents") != nullptr && tree->find("timeline") == nullptr)
@@ -421,6 +434,7 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   const bool retold = !overrides.empty() && story_of(*tree) != story;
 
   impl->file = file;
+  impl->incident = std::move(incident);
   if (retold) impl->about = described_by(overrides);
   impl->tree = *std::move(tree);
 

@@ -351,6 +351,7 @@ export interface ComparisonData {
   verdict: 'pass' | 'fail' | 'unknown' | 'interrupted';
   /** Why it failed, a sentence each. */
   reasons: string[];
+  not_exercised?: string[];
   /** What is compared: sync strategies, or systems of others. */
   subject: 'strategy' | 'system';
   question?: Question | null;

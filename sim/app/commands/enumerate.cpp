@@ -242,7 +242,8 @@ const bool kRegistered = Commands::add(
                    "Combine every crash during a write with every delayed message."}},
      .exits = {{ExitStatus::as_expected, "No schedule that was run failed."},
                {ExitStatus::not_as_expected,
-                "A schedule failed, or an invariant had nothing to check in any schedule."},
+                "A schedule failed, none proved anything, or an invariant had nothing to check in "
+                "any schedule."},
                {ExitStatus::replays_differ, "The system is not deterministic."}},
      .paths = {{"results/enumerate/SCENARIO/", "Failures, and the progress for `--resume`."}},
      .flags = declare_flags,

@@ -16,6 +16,7 @@
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/html.hpp"
+#include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -327,12 +328,21 @@ ExitStatus execute(const FuzzCommand& command) {
     if (result.interrupted || outputs.failure()) break;
   }
   for (const Job& job : *regressions) {
-    if (status == ExitStatus::interrupted) break;
+    if (status == ExitStatus::interrupted) {
+      skip_regression(job, records.front());
+      print_error(
+          escape_line("Not exercised: regression " + job.file + ", because of the interruption.") +
+          "\n");
+      continue;
+    }
     const CampaignRecord& record = records.emplace_back(run_regression(job));
     if (record.interrupted) {
       status = ExitStatus::interrupted;
       print_error(reports::campaign_verdict(record, {}));
     }
+    for (const std::string& each :
+         reports::omission_sentences(record.scope.requests, &RequestOutcome::is_ruled_out))
+      print_error(escape_line(job.file + ": " + each) + "\n");
     if (!failed(record)) continue;
     status = std::max(status, ExitStatus::not_as_expected);
     const std::string line =
@@ -469,7 +479,8 @@ const bool kRegistered = Commands::add(
                    "Search for ten minutes, or until the first failure."}},
      .exits = {{ExitStatus::as_expected, "No seed failed."},
                {ExitStatus::not_as_expected,
-                "A seed failed or is UNKNOWN, or an invariant had nothing to check in any seed."},
+                "A seed failed or is UNKNOWN, the search is VACUOUS, or an invariant had nothing "
+                "to check in any seed."},
                {ExitStatus::interrupted, "Interrupted; the results so far are saved."}},
      .paths = {{"results/fuzz/SCENARIO/",
                 "Saved failures: `shrunk.yaml`, `schedule.yaml` and `trace.txt`."}},

@@ -2,13 +2,59 @@
 #include <algorithm>
 
 #include "model/text/printable.hpp"
+#include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
+#include "sim/run/accounting.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::app::validate_command {
 namespace {
+
+// Returns the requests that the settings rule out. Picks can make that depend on the seed.
+Words known_omissions(const sim::Scenario& scenario, std::uint64_t first_seed) {
+  constexpr std::uint64_t kSeeds = 16;
+  if (!scenario.has("nemesis") && !scenario.has("limits")) return {};
+  RequestLedger all;
+  for (std::uint64_t i = 0; i < kSeeds; ++i) {
+    if (const auto schedule = scenario.materialise(first_seed + i))
+      all.add(sim::forecast_requests(*schedule));
+  }
+  // It is not known yet whether `compare` is going to run the incidents.
+  Words out = reports::omission_sentences(all, [](const RequestOutcome& each) {
+    return each.is_ruled_out() && each.kind != RequestKind::incident;
+  });
+  if (scenario.features() == nullptr) {
+    for (std::string& each : reports::partial_omission_sentences(all))
+      out.push_back(std::move(each));
+  }
+  return out;
+}
+
+void print_omissions(const Job& job, const Selection& selection) {
+  const Words common = known_omissions(job.scenario, job.first_seed);
+  for (const std::string& each : common) print("  " + escape_line(each) + "\n");
+  const auto print_variant = [&](const std::string& name,
+                                 const std::vector<sim::Override>& changes) {
+    std::vector<sim::Override> overrides = overrides_of(selection);
+    overrides.insert(overrides.end(), changes.begin(), changes.end());
+    const auto variant = sim::load_scenario(job.file, vocabulary(), overrides);
+    for (const std::string& each : variant ? known_omissions(*variant, job.first_seed) : Words{}) {
+      if (std::ranges::count(common, each) == 0)
+        print("  " + escape_line(name + ": " + each) + "\n");
+    }
+  };
+  const sim::ComparisonQuestion& question = job.scenario.question();
+  for (const std::string& name : question.incidents)
+    print_variant("incident " + name, {{kIncidentPath, name}});
+  for (const auto& each : question.candidates)
+    print_variant("candidate " + each.name, each.overrides);
+  for (const auto& each : question.conditions) {
+    for (const std::string& value : each.values)
+      print_variant(each.path + "=" + value, {{each.path, value}});
+  }
+}
 
 ExitStatus validate(Selection selection, bool resolved) {
   ExitStatus status = ExitStatus::as_expected;
@@ -34,6 +80,7 @@ ExitStatus validate(Selection selection, bool resolved) {
           std::to_string(job.first_seed) + ", " + reports::counted(job.trials, "trial") + "\n");
     for (const std::string& idle : sim::system_of(schedule)->doubts())
       print("  note: " + idle + "\n");
+    print_omissions(job, selection);
   }
   return status;
 }
@@ -55,7 +102,8 @@ const bool kRegistered = Commands::add(
      .order = 20,
      .usage = "FILE...",
      .summary = "Check scenario files without running them",
-     .details = "Each error is shown with its line, its column and the values that are allowed.",
+     .details = "Each error is shown with its line, its column and the values that are allowed. A "
+                "valid file gets a line for the faults and checks that its settings rule out.",
      .examples = {{"validate t0-t5", "Report every error in the file."},
                   {"validate t0-t5 --resolved --sync kafka",
                    "Show where each setting comes from."}},

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/text/listing.hpp"
+#include "reports/requests.hpp"
 #include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
@@ -89,10 +90,8 @@ std::string how_far(const sim::Space& space, const sim::Enumeration& result) {
   return out + " Stopped: " + result.stopped + ". The same command with --resume continues.";
 }
 
-const char* verdict_word(const sim::Enumeration& result) {
-  if (result.progress.failed == 0 && result.progress.unknown != 0) return "unknown";
-  if (result.progress.failed == 0 && !result.never_served.empty()) return "vacuous";
-  return result.failed() ? "fail" : "pass";
+std::string verdict_word(const sim::Enumeration& result) {
+  return std::string(to_name(result.conclusion.verdict));
 }
 
 Json result_json(const sim::Space& space, const sim::Enumeration& result) {
@@ -114,6 +113,7 @@ Json result_json(const sim::Space& space, const sim::Enumeration& result) {
   }
   return {
       {"verdict", verdict_word(result)},
+      {"verdict_code", result.conclusion.reason.code},
       {"exhausted", result.exhausted},
       {"ran", progress.ran},
       {"resumed_at", result.resumed_at},
@@ -226,7 +226,7 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
   }
   if (progress.unknown != 0)
     verdict += "; in " + counted(progress.unknown, "schedule") + ", " + progress.why_unknown;
-  if (!result.never_served.empty()) verdict += "; " + result.never_served + " in any schedule";
+  if (const std::string& why = result.conclusion.reason.says; !why.empty()) verdict += "; " + why;
   std::string word = reports::upper_case(enumerating::verdict_word(result));
   if (word == "PASS" && !result.exhausted) word = "INCOMPLETE";
   const Paint paint = result.failed() ? Paint::bad : result.exhausted ? Paint::good : Paint::warn;
@@ -237,6 +237,12 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
              .sentences())
       page.paragraph(line);
   }
+  const auto is_shown = [&](const RequestOutcome& each) {
+    if (!result.exhausted || progress.failed != 0) return each.is_ruled_out();
+    return reports::is_missed(each) && std::ranges::count(result.never_judged, each.name) == 0;
+  };
+  for (const std::string& line : reports::brief_omission_sentences(progress.scope, is_shown))
+    page.paragraph(line, 0, 0, Paint::warn);
   if (result.resumed_at != 0) {
     page.paragraph("Resumed after " + counted(result.resumed_at, "schedule") + ".");
   }

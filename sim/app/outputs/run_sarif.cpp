@@ -4,6 +4,8 @@
 #include <filesystem>
 
 #include "reports/measured/measured.hpp"
+#include "reports/requests.hpp"
+#include "reports/run/aggregate.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/timeline/step_words.hpp"
@@ -87,8 +89,14 @@ reports::SarifTool sarif_tool() {
 
 std::string run_sarif(const FinishedFiles& all) {
   std::vector<reports::SarifFailure> failures;
-  for (const Finished& done : all) add_failures(done, failures);
-  return reports::sarif(failures, sarif_tool());
+  std::vector<std::string> warnings;
+  for (const Finished& done : all) {
+    add_failures(done, failures);
+    for (const std::string& each :
+         reports::omission_sentences(reports::sums_of(done.trials).scope.requests))
+      warnings.push_back(done.job->file + ": " + each);
+  }
+  return reports::sarif(failures, sarif_tool(), /*is_interrupted=*/false, warnings);
 }
 
 }  // namespace rejoin::app

@@ -1,4 +1,5 @@
 #include "sim/app/outputs/seed_line.hpp"
+#include "reports/requests.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -17,6 +18,10 @@ std::string json_line(const std::string& scenario, const sim::Trial& trial) {
                              {"events", trial.events},
                              {"virtual_ns", trial.virtual_end.time_since_epoch().count()}};
   if (!trial.mutation.empty()) out["mutation"] = trial.mutation;
+  for (const RequestOutcome& each : trial.scope.requests.outcomes) {
+    if (each.is_ruled_out())
+      out["not_exercised"][reports::request_name(each)] = each.reason()->code;
+  }
   if (trial.failed()) {
     const sim::Signature& first = trial.signatures.front();
     out["signature"] = sim::to_slug(first);

@@ -10,6 +10,23 @@
 
 namespace rejoin::app {
 
+namespace {
+
+std::optional<Omission> omission_of_regression(const Job& job) {
+  if (job.scenario.measurements().all.empty()) return std::nullopt;
+  return Omission{Omission::Cause::settings, "measurements-skipped",
+                  "a search does not check the limits under `measure`",
+                  "give the file to `rejoin run`"};
+}
+
+}  // namespace
+
+void skip_regression(const Job& job, CampaignRecord& record) {
+  record.scope.requests.count({.kind = RequestKind::regression, .name = job.file},
+                              Omission{Omission::Cause::run, "stopped-early",
+                                       "the search stopped first", "run the command again"});
+}
+
 CampaignRecord run_regression(const Job& job) {
   const Schedule first = job.schedule(job.first_seed);
   CampaignRecord record;
@@ -17,10 +34,12 @@ CampaignRecord run_regression(const Job& job) {
   record.file = job.file;
   record.system = sim::words_of(first.cluster.system);
   record.sync = sync_of(first);
+  record.is_regression = true;
   record.commit = build_commit();
   record.first_seed = job.first_seed;
   record.last_seed = job.first_seed + (job.trials - 1);
 
+  const TestRequest request{.kind = RequestKind::regression, .name = job.file};
   sim::SeedTally tally;
   sim::Workers worker({.count = 1}, sim::trial_work({.dispatch = guarded_dispatch()}));
   for (std::uint32_t n = 0; n < job.trials; ++n) {
@@ -45,9 +64,11 @@ CampaignRecord run_regression(const Job& job) {
     }
     std::erase_if(trial.judged, [](const auto& each) { return each.second == 0; });
     trial.served.clear();
+    trial.scope.requests.count(request, omission_of_regression(job));
     tally.add(trial);
   }
   tally.fill(record);
+  if (record.ran == 0) skip_regression(job, record);
   for (const auto& [signature, count, trial] : tally.failures) {
     auto& groups = sim::is_unknown(signature) ? record.undecided : record.groups;
     groups.push_back({.slug = sim::to_slug(signature),

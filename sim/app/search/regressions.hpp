@@ -8,5 +8,7 @@
 namespace rejoin::app {
 
 [[nodiscard]] CampaignRecord run_regression(const Job& job);
+// Notes in `record` that the file was not run.
+void skip_regression(const Job& job, CampaignRecord& record);
 
 }  // namespace rejoin::app

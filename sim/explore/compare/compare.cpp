@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/unmet.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/explore/compare/pass_price.hpp"
@@ -97,14 +98,18 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
   RunRecord record = checked_run(schedule, options);
   if (prices_passes) price_passes(schedule, options, record);
   ComparedRun out;
-  out.end = record.verdict == Verdict::unbounded ? RunEnd::unbounded
-            : !record.unfired.empty()            ? RunEnd::cut_short
-                                                 : RunEnd::whole;
+  const bool has_failed_command = std::ranges::any_of(record.unmet, [&](const std::string& each) {
+    return record.diagnosis_of(each).code == unmet::kOperatorStep.code;
+  });
+  out.end = record.verdict == Verdict::unbounded            ? RunEnd::unbounded
+            : !record.unfired.empty() || has_failed_command ? RunEnd::cut_short
+                                                            : RunEnd::whole;
   if (record.verdict == Verdict::vacuous && !never_served(record.served).empty()) {
     out.end = RunEnd::vacuous;
   }
   if (record.verdict == Verdict::unknown) out.end = RunEnd::unknown;
   out.verdict = record.verdict;
+  out.requests = record.scope.requests;
   out.says = out.end == RunEnd::cut_short ? record.unmet.front() : record.verdict_says;
   out.digest = to_hex(record.digest);
   std::set<std::string> promised(record.guarantees.begin(), record.guarantees.end());

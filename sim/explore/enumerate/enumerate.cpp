@@ -25,8 +25,29 @@ struct Outcome {
   REJOIN_FIELDS(trial, diverged)
 };
 
+// Returns the schedule with the requests of `--crashes` and `--reorders`.
+Schedule with_requests(const SpaceOrigin& origin, const AddedFaults& faults) {
+  Schedule out = origin.with(faults);
+  for (const bool is_hold : {false, true}) {
+    if ((is_hold ? origin.bounds.reorders : origin.bounds.crashes) == 0) continue;
+    TestRequest request{.kind = RequestKind::fault, .name = is_hold ? "--reorders" : "--crashes"};
+    for (std::size_t i = 0; i < faults.size(); ++i) {
+      if (faults[i].is_hold() != is_hold) continue;
+      const Step& step = out.timeline[origin.schedule.timeline.size() + i];
+      request.fault = std::get<action::Inject>(step.action).fault;
+      request.parts.push_back(step.label);
+    }
+    if (request.parts.empty()) {
+      request.omission = {Omission::Cause::run, "not-added", "no schedule had such a fault",
+                          "widen --from, --until, --nodes, --messages or --boundaries"};
+    }
+    out.requests.push_back(std::move(request));
+  }
+  return out;
+}
+
 Outcome run_one(const Space& space, std::uint64_t index, RunOptions options) {
-  const Schedule schedule = space.origin().with(space.faults_of(index));
+  const Schedule schedule = with_requests(space.origin(), space.faults_of(index));
   options.verdict_only = true;
   RunRecord record = checked_run(schedule, options);
   Outcome out;
@@ -68,11 +89,11 @@ class Enumerator {
     if (progress_.ran == space_.size()) {
       out_.stopped.clear();
       out_.exhausted = progress_.diverged == 0 && space_.sizes().unsurveyed == 0;
-      out_.never_served = never_served(progress_.served);
       for (const auto& [name, count] : progress_.judged) {
         if (count == 0) out_.never_judged.push_back(name);
       }
     }
+    out_.conclusion = decide_search(totals());
     started_ = Clock::now();
     for (std::size_t i = 0; i < progress_.groups.size(); ++i) {
       if (options_.shrinks && why_stop().empty()) shrink_group(progress_.groups[i], out_.kept[i]);
@@ -81,6 +102,26 @@ class Enumerator {
   }
 
  private:
+  [[nodiscard]] SearchFindings totals() const {
+    const bool is_complete = progress_.ran == space_.size();
+    const Expectation& expect = space_.origin().schedule.expect;
+    const auto is_checked = [](const auto& each) { return each.second != 0; };
+    return {.unit = "schedule",
+            .ran = progress_.ran,
+            .stopped = out_.stopped,
+            // The report says how much of the space is left, so a partial result stands.
+            .is_interrupted = progress_.ran == 0 && options_.interrupted(),
+            .has_failure = progress_.failed != 0,
+            .has_undecided = progress_.unknown != 0,
+            .vacuous = progress_.vacuous,
+            .first_vacuous = progress_.first_vacuous,
+            .has_checked = expect.nothing || !expect.vacuous.empty() ||
+                           std::ranges::any_of(progress_.checked, is_checked),
+            .never_served = is_complete ? never_served(progress_.served) : "",
+            .requests = is_complete ? progress_.scope.requests : RequestLedger{},
+            .has_unreached_goal = !out_.never_judged.empty()};
+  }
+
   [[nodiscard]] double seconds() const {
     return std::chrono::duration<double>(Clock::now() - started_).count();
   }
@@ -133,6 +174,8 @@ class Enumerator {
     progress_.scope.add(trial.scope);
     if (trial.verdict == Verdict::unknown && progress_.unknown++ == 0)
       progress_.why_unknown = trial.says;
+    if (trial.verdict == Verdict::vacuous && progress_.vacuous++ == 0)
+      progress_.first_vacuous = "schedule " + grouped(progress_.ran) + " is " + trial.says;
     progress_.diverged += outcome.diverged ? 1U : 0U;
     const std::vector<std::string> required = required_invariants(file);
     for (const auto& [name, count] : trial.judged) {

@@ -44,8 +44,10 @@ struct EnumerationProgress {
   std::string why_unknown{};                      // of the first
   VerdictScope scope{};
   std::map<std::string, std::uint64_t> checked{};  // like `judged`, with the guarantees
+  std::uint64_t vacuous = 0;
+  std::string first_vacuous{};  // as in SearchFindings
   REJOIN_FIELDS(fingerprint, ran, failed, diverged, groups, expected, judged, served, unknown,
-                why_unknown, scope, checked)
+                why_unknown, scope, checked, vacuous, first_vacuous)
 };
 
 [[nodiscard]] std::string progress_file_in(const std::string& folder);
@@ -64,14 +66,11 @@ struct Enumeration {
   bool exhausted = false;  // every schedule was counted, run, and struck by all its faults
   std::string stopped;     // why before the last schedule
   std::vector<std::string> never_judged;  // in a space that was run to its end
-  std::string never_served;               // likewise: `no write was acknowledged`
-  double seconds = 0;                     // real, without counting and shrinking
-  std::optional<std::string> trouble;     // a failure of our own, as a sentence
+  SearchConclusion conclusion;
+  double seconds = 0;                  // real, without counting and shrinking
+  std::optional<std::string> trouble;  // a failure of our own, as a sentence
 
-  [[nodiscard]] bool failed() const {
-    return progress.failed != 0 || progress.unknown != 0 || !never_judged.empty() ||
-           !never_served.empty();
-  }
+  [[nodiscard]] bool failed() const { return conclusion.verdict != SearchVerdict::pass; }
 };
 
 // Goes on from `progress`. The options mean what they mean to `fuzz`; seeds are ignored.

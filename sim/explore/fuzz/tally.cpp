@@ -67,7 +67,8 @@ std::set<std::string> main_checks_in(const VerdictScope& scope) {
 
 void SeedTally::add(const Trial& trial) {
   ++ran;
-  if (trial.verdict == Verdict::vacuous) ++vacuous;
+  if (trial.verdict == Verdict::vacuous && vacuous++ == 0)
+    first_vacuous = "seed " + std::to_string(trial.seed) + " is " + trial.says;
   if (trial.verdict == Verdict::unknown && unknown++ == 0) first_unknown = trial.seed;
   if (trial.failed()) failing.push_back(trial.seed);
   sum_into_tally(trial, *this);
@@ -88,6 +89,7 @@ void SeedTally::add(const Trial& trial) {
 
 void SeedTally::add(const SeedTally& later) {
   ran += later.ran;
+  if (vacuous == 0) first_vacuous = later.first_vacuous;
   vacuous += later.vacuous;
   if (unknown == 0) first_unknown = later.first_unknown;
   unknown += later.unknown;
@@ -120,6 +122,7 @@ void SeedTally::fill(CampaignRecord& record) const {
   record.main_checks = main_checks_in(scope);
   record.features = features;
   record.vacuous = vacuous;
+  record.first_vacuous = first_vacuous;
   record.events = events;
   record.failing = failing;
   record.judged = judged;

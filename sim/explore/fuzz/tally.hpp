@@ -48,6 +48,7 @@ struct SeedTally {
   std::uint64_t first_unknown = 0;
   std::uint64_t drawn_faults = 0;
   FeatureCoverage features;
+  std::string first_vacuous;
 
   [[nodiscard]] std::uint64_t failed_or_unknown() const { return failing.size() + unknown; }
 
@@ -62,7 +63,8 @@ struct SeedTally {
   friend bool operator==(const SeedTally&, const SeedTally&) = default;
   REJOIN_FIELDS(ran, vacuous, events, failing, failures, judged, unjudged, injected, injected_in,
                 reached, messages_sent, struck_in, phases_entered, mutations, served, missed,
-                warnings, warning_codes, scope, unknown, first_unknown, drawn_faults, features)
+                warnings, warning_codes, scope, unknown, first_unknown, drawn_faults, features,
+                first_vacuous)
 };
 
 }  // namespace rejoin::sim

@@ -13,6 +13,8 @@ namespace rejoin::sim {
 [[nodiscard]] bool is_audited(const Schedule& schedule);
 
 // Adds those that apply to the configuration. `promises` holds its ordinary guarantees.
-void add_audits(const Schedule& schedule, const Terms& terms, std::vector<Promise>& promises);
+// The others go to `skipped` with their reasons, unless that is null.
+void add_audits(const Schedule& schedule, const Terms& terms, std::vector<Promise>& promises,
+                std::vector<TestRequest>* skipped);
 
 }  // namespace rejoin::sim

@@ -159,7 +159,8 @@ std::vector<Promise> promises_of(const Schedule& schedule) {
   return promises_of(schedule, possible_damage(schedule));
 }
 
-std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage) {
+std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage,
+                                 std::vector<TestRequest>* skipped_audits) {
   const ClientOptions client = weakest_client(schedule);
   const Terms terms = terms_of(schedule, client, damage);
   std::vector<Promise> out;
@@ -187,7 +188,8 @@ std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage)
       if (spec != nullptr) add(mechanism.name, *spec, mechanism.params);
     }
   }
-  if (schedule.limits.audit && replication != nullptr) add_audits(schedule, terms, out);
+  if (schedule.limits.audit && replication != nullptr)
+    add_audits(schedule, terms, out, skipped_audits);
   for (Promise& promise : out) {
     const auto withdraw = [&promise](const char* condition, const char* says) {
       if (promise.unmet.empty()) promise.first_unmet = condition;

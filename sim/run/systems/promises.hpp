@@ -23,6 +23,7 @@ struct Promise {
   std::vector<std::string> unmet;
   std::string first_unmet{};          // the name of that condition
   std::vector<std::string> missed{};  // Condition::missed, of those that have it
+  bool is_audit = false;              // `limits.audit` asks for it
 };
 
 // The effects of faults on which guarantees depend. The fields are those of Terms.
@@ -43,7 +44,9 @@ struct Damage {
   friend auto operator<=>(const Damage&, const Damage&) = default;
 };
 
-[[nodiscard]] std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage);
+// `skipped_audits` receives the audits that do not apply to the configuration.
+[[nodiscard]] std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage,
+                                               std::vector<TestRequest>* skipped_audits = nullptr);
 // Before the run: with the most damage that the faults can do.
 [[nodiscard]] std::vector<Promise> promises_of(const Schedule& schedule);
 // Whether mechanism `name`, with these parameters, would promise it in this schedule.

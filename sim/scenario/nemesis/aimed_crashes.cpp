@@ -55,9 +55,12 @@ std::vector<DrawnStep> last_crash_of_all(const std::vector<const NemesisFault*>&
           params.set(name, draw.at(i));
       }
     }
-    if (params.find("target") != nullptr)
-      out = crash_after_acknowledgement({"nemesis-" + fault->name + "-last", params, from,
-                                         nemesis.until, may_slow_syncs(nemesis)});
+    if (params.find("target") == nullptr) continue;
+    out = crash_after_acknowledgement(
+        {"nemesis-" + fault->name + "-last", params, from, nemesis.until, may_slow_syncs(nemesis)});
+    for (DrawnStep& each : out) {
+      if (each.step.find("crash") != nullptr) each.fault = fault->name;
+    }
   }
   return out;
 }

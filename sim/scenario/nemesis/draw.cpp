@@ -11,6 +11,7 @@
 #include "sim/scenario/nemesis/held.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
+#include "sim/scenario/nemesis/omissions.hpp"
 #include "sim/scenario/nemesis/steps.hpp"
 #include "sim/scenario/nemesis/tolerances.hpp"
 
@@ -54,7 +55,7 @@ class Drawer {
     for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) nodes_.emplace_back(n);
   }
 
-  std::optional<std::vector<Tree>> run() {
+  std::optional<NemesisDraw> run() {
     faults_ = dice_.swarm(nemesis_);
     if (std::ranges::any_of(faults_, &NemesisFault::is_of_minority)) choose_minority();
     if (nemesis_.mode == Nemesis::Mode::bounded) make_epochs();
@@ -67,9 +68,10 @@ class Drawer {
     std::stable_sort(out_.begin(), out_.end(), [](const auto& a, const auto& b) {
       return std::tie(a.at, a.label) < std::tie(b.at, b.label);
     });
-    std::vector<Tree> steps;
-    for (Drawn& each : out_) steps.push_back(std::move(each.step));
-    return steps;
+    NemesisDraw out{.requests = nemesis_.requests};
+    for (const NemesisFault& fault : nemesis_.faults) out.requests.push_back(request_of(fault));
+    for (Drawn& each : out_) out.steps.push_back(std::move(each.step));
+    return out;
   }
 
  private:
@@ -86,6 +88,25 @@ class Drawer {
 
   [[nodiscard]] std::uint64_t random(const std::string& path, std::uint64_t instance = 0) const {
     return draw(dice_.key(path, instance));
+  }
+
+  [[nodiscard]] TestRequest request_of(const NemesisFault& fault) const {
+    TestRequest out{.kind = RequestKind::fault, .name = fault.name, .fault = fault.plugin->name};
+    for (const Drawn& each : out_) {
+      if (each.fault == fault.name) out.parts.push_back(each.label);
+    }
+    if (!out.parts.empty()) return out;
+    const auto is_idle = [](const Epoch& each) {
+      return each.kind == Epoch::Kind::victims && each.victims.empty();
+    };
+    const bool has_epochs = !epochs_.empty() && nemesis_.until - nemesis_.from >= kShortestEpoch;
+    out.omission = omission_from_draw(
+        fault, nemesis_,
+        {.is_in_swarm = std::ranges::count(faults_, &fault) != 0,
+         .may_get_window = has_epochs && (can_be_alone(fault, Epoch::Kind::loss) ||
+                                          can_be_alone(fault, Epoch::Kind::roving)),
+         .lacks_victims = !epochs_.empty() && std::ranges::all_of(epochs_, is_idle)});
+    return out;
   }
 
   void choose_minority() {
@@ -422,14 +443,14 @@ class Drawer {
       step.set("if-tolerated", make_scalar("true", fault.mark));
     }
     if (!fault.when) {
-      put(label, strike.at, std::move(step));
+      put(label, strike.at, std::move(step), fault.name);
       out_.back().may_stay = nemesis_.lasting != Share{} && may_last(fault, schedule_) &&
                              hit.least != 0 && hit.least <= expendable(schedule_);
     } else {
       // It waits from its time on: a step follows the one before it.
       put(label, strike.at, plain_step(label, fault.mark, strike.at));
       step = waiting(std::move(step), label + "-strike", *fault.when);
-      put(label + "-strike", strike.at, std::move(step));
+      put(label + "-strike", strike.at, std::move(step), fault.name);
       // Whatever it waits for may come when all is to be over.
       if (lasts && until != kForever) {
         Tree over = plain_step(label + "-over", fault.mark, until);
@@ -510,8 +531,8 @@ class Drawer {
     return too_many_;
   }
 
-  void put(const std::string& label, MonotonicTime at, Tree step) {
-    out_.push_back({at, label, std::move(step)});
+  void put(const std::string& label, MonotonicTime at, Tree step, std::string fault = {}) {
+    out_.push_back({.at = at, .label = label, .step = std::move(step), .fault = std::move(fault)});
   }
 
   const Nemesis& nemesis_;
@@ -530,9 +551,9 @@ class Drawer {
 
 }  // namespace
 
-std::optional<std::vector<Tree>> draw_steps(const Nemesis& nemesis, const Vocabulary& vocabulary,
-                                            const Schedule& schedule, const Variation& variation,
-                                            std::vector<StrikeWindow>* windows) {
+std::optional<NemesisDraw> draw_steps(const Nemesis& nemesis, const Vocabulary& vocabulary,
+                                      const Schedule& schedule, const Variation& variation,
+                                      std::vector<StrikeWindow>* windows) {
   return Drawer(nemesis, vocabulary, schedule, variation, windows).run();
 }
 

@@ -12,7 +12,9 @@
 #include "model/system.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"
+#include "sim/scenario/nemesis/omissions.hpp"
 #include "sim/scenario/nemesis/tolerances.hpp"
+#include "sim/scenario/nemesis/window.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
 
 namespace rejoin::sim {
@@ -55,11 +57,6 @@ bool names_leader(const Tree& tree) {
   return tree.text == "leader" || std::ranges::any_of(tree.items, names_leader);
 }
 
-bool takes_out(const Vocabulary::Plugin& plugin) {
-  return !plugin.nemesis.out.empty() || plugin.nemesis.alone || plugin.destroys ||
-         plugin.nemesis.destroys != nullptr;
-}
-
 // What a preset means: a class of faults, or a property.
 bool preset_has(const std::string& preset, const Vocabulary::Plugin& fault) {
   // An operator's changes of the members are no failures, and have to be asked for.
@@ -82,6 +79,7 @@ class Reader {
     if (section.is_map() && !is_pick(section)) {
       const Tree* const presets = section.find("preset");
       const Tree* const faults = section.find("faults");
+      own_faults_ = faults;
       if (const Tree* const classes = section.find("tolerates")) {
         if (presets != nullptr)
           complain(presets->mark, "`tolerates` and `preset` both choose the faults", "remove one");
@@ -90,7 +88,8 @@ class Reader {
                    "the faults of `tolerates` overlap, which mode bounded does not allow",
                    "remove `mode`");
         } else {
-          read_faults(tolerated_faults(*classes, faults, vocabulary_, schedule_, problems_));
+          read_faults(
+              tolerated_faults(*classes, faults, vocabulary_, schedule_, out_.requests, problems_));
         }
       } else if (presets != nullptr) {
         read_presets(*presets);
@@ -102,6 +101,8 @@ class Reader {
     } else {
       read_presets(section);
     }
+    if (!failed_ && section.find("from") == nullptr && section.find("until") == nullptr)
+      fit_window_to_workload(out_, schedule_);
     check(section);
     if (failed_) return std::nullopt;
     std::ranges::stable_sort(out_.faults, {}, &NemesisFault::name);
@@ -140,22 +141,26 @@ class Reader {
     }
   }
 
-  // A fault that this cluster has no place for is left out: no file asked for it by name.
+  // A fault that does not fit this cluster is no error, because the file did not name it.
   void add_preset(const std::string& preset, const Mark& mark) {
+    if (find_named(out_.requests, preset) != nullptr) return;
+    TestRequest request{.kind = RequestKind::preset, .name = preset};
     for (const Vocabulary::Plugin& plugin : vocabulary_.faults) {
-      const NemesisSpec& spec = plugin.nemesis;
-      if (!spec.exempt.empty() || spec.every.empty() || !preset_has(preset, plugin)) continue;
-      // A system that is not known to replace a node whose disk is lost is promised its disks.
-      if (plugin.destroys && !capabilities_of(schedule_).replaces_disks) continue;
-      if (plugin.of_builtin_node && is_own()) continue;
-      // A disk that lies breaks what Raft stands on; a bounded nemesis sees to it that its server
-      // never comes back with what is left.
-      if (out_.mode != Mode::bounded && spec.lies) continue;
-      if (out_.mode == Mode::outages && may_destroy(plugin)) continue;
-      if (out_.mode == Mode::bounded && takes_out(plugin) && expendable(schedule_) == 0) continue;
+      if (!plugin.nemesis.exempt.empty() || !preset_has(preset, plugin)) continue;
       NemesisFault fault{.name = plugin.name, .mark = mark, .plugin = &plugin};
-      if (declared(fault) && fits(fault)) put(std::move(fault));
+      if (!declared(fault)) continue;
+      request.parts.push_back(fault.name);
+      if (auto omission = omission_from_preset(fault, out_.mode, schedule_)) {
+        forget(fault.name);
+        out_.requests.push_back({.kind = RequestKind::fault,
+                                 .name = fault.name,
+                                 .fault = plugin.name,
+                                 .omission = std::move(omission)});
+      } else {
+        put(std::move(fault));
+      }
     }
+    out_.requests.push_back(std::move(request));
   }
 
   [[nodiscard]] bool is_own() const { return !capabilities_of(schedule_).has_node_options; }
@@ -164,8 +169,15 @@ class Reader {
     return spec != nullptr && spec->is_program && !has_leader_probe(schedule_.cluster);
   }
 
+  void forget(const std::string& name) {
+    std::erase_if(out_.faults, [&](const NemesisFault& each) { return each.name == name; });
+    std::erase_if(out_.requests, [&](const TestRequest& each) {
+      return each.kind == RequestKind::fault && each.name == name;
+    });
+  }
+
   void put(NemesisFault fault) {
-    std::erase_if(out_.faults, [&](const NemesisFault& other) { return other.name == fault.name; });
+    forget(fault.name);
     out_.faults.push_back(std::move(fault));
   }
 
@@ -193,17 +205,6 @@ class Reader {
     return true;
   }
 
-  // False when the topology has no place for it, or the fault says that the cluster has none.
-  bool fits(const NemesisFault& fault) const {
-    DrawnValues first;
-    for (const NemesisFault::Value& value : fault.values) {
-      if (value.draw.count == 0) return false;
-      first.emplace_back(value.param, value.draw.at(0));
-    }
-    if (!fault.plugin->problem) return true;
-    return !fault.plugin->problem(params_of(*fault.plugin, first), schedule_);
-  }
-
   void read_faults(const Tree& faults) {
     if (!faults.is_map() || is_pick(faults)) {
       return wrong(faults, "faults", "a map of faults, such as { crash: { every: 5s..20s } }");
@@ -225,10 +226,7 @@ class Reader {
                       known_hint(wanted, names_of(vocabulary_.faults), "faults"));
     }
     const std::string name = other != nullptr ? entry.key : plugin->name;
-    if (is_no(entry.value)) {
-      std::erase_if(out_.faults, [&](const NemesisFault& each) { return each.name == name; });
-      return;
-    }
+    if (is_no(entry.value)) return forget(name);
     // Its steps are `nemesis-NAME-N`, and may be written to a file.
     constexpr std::size_t kNameMax = 48;
     if (!is_label(name) || name.size() > kNameMax) {
@@ -238,6 +236,8 @@ class Reader {
     }
     NemesisFault fault{.name = name, .mark = entry.mark, .plugin = plugin};
     const bool known = declared(fault);
+    const Tree* const own = own_faults_ == nullptr ? nullptr : own_faults_->find(entry.key);
+    fault.has_own_every = own != nullptr && own->find("every") != nullptr;
     if (wanted == "signal" && (other != nullptr ? other->text : entry.key) == "crash") {
       set_value(fault, "signal", make_scalar("KILL", entry.mark));
     }
@@ -455,7 +455,7 @@ class Reader {
           "`" + fault.name +
               "` makes nodes unavailable, but this cluster cannot lose any under a bounded nemesis",
           "a majority of each partition's owners must stay available; replication 3 on 3 or more "
-          "nodes tolerates one failure");
+          "nodes tolerates one failure, and mode: outages has no such limit");
     }
     for (const auto& value : fault.values) {
       if (value.param != out || !value.draw.is_list) continue;
@@ -492,8 +492,13 @@ class Reader {
       complain(mark_of(section, "epoch", section.mark), "`fault-window` must be at least 4s");
     }
     if (out_.faults.empty() && !failed_) {
+      Omission reason{.cause = Omission::Cause::inapplicable};
+      for (const TestRequest& each : out_.requests) {
+        if (each.omission && each.omission->cause > reason.cause) reason = *each.omission;
+      }
       complain(section.mark, "the nemesis has no faults",
-               "name a preset, or faults that apply to this cluster");
+               reason.code.empty() ? "name a preset, or faults that apply to this cluster"
+                                   : reason.why + "; " + reason.remedy);
     }
   }
 
@@ -501,6 +506,7 @@ class Reader {
   const Schedule& schedule_;
   Problems& problems_;
   Nemesis out_;
+  const Tree* own_faults_ = nullptr;  // `faults`, as the file has it
   bool failed_ = false;
 };
 

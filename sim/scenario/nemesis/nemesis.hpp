@@ -54,6 +54,7 @@ struct NemesisFault {
   std::vector<Value> values{};
   bool keeps_damage = false;    // its victims restart on their damaged files, and are not wiped
   bool is_of_minority = false;  // its victims come from one minority, the same for the whole run
+  bool has_own_every = false;   // the file gives `every`
 };
 
 struct Nemesis {
@@ -70,6 +71,8 @@ struct Nemesis {
   bool is_dense = false;  // every second swarm has five faults in eight, and not one in four
   Share lasting{};        // of the seeds
   Share aim{};            // of the crashes: see aimed_crashes.hpp
+  // The presets and classes, and those of their faults that are missing from `faults`.
+  std::vector<TestRequest> requests{};
 };
 
 inline Choices choices_of(Nemesis::Mode /*any*/) {
@@ -92,13 +95,17 @@ inline constexpr Duration kShortestStrike = 200ms;
                                                   const Vocabulary& vocabulary,
                                                   const Schedule& schedule, Problems& problems);
 
-// The steps of a seed, in order of time, and then of label; none when they are more than kDrawnMax.
+struct NemesisDraw {
+  std::vector<Tree> steps{};            // in order of time, and then of label
+  std::vector<TestRequest> requests{};  // Each fault has its steps, or the reason why it has none.
+};
+// Returns nothing if the seed has more than kDrawnMax steps.
 // `windows`, unless it is null, is told where strikes may be aimed.
-[[nodiscard]] std::optional<std::vector<Tree>> draw_steps(const Nemesis& nemesis,
-                                                          const Vocabulary& vocabulary,
-                                                          const Schedule& schedule,
-                                                          const Variation& variation,
-                                                          std::vector<StrikeWindow>* windows);
+[[nodiscard]] std::optional<NemesisDraw> draw_steps(const Nemesis& nemesis,
+                                                    const Vocabulary& vocabulary,
+                                                    const Schedule& schedule,
+                                                    const Variation& variation,
+                                                    std::vector<StrikeWindow>* windows);
 // One step for each alternative of each list and both ends of each range, so that checking them
 // finds what is wrong with the section, whatever the seed.
 [[nodiscard]] std::vector<Tree> steps_to_check(const Nemesis& nemesis);

@@ -15,7 +15,9 @@ const Form<Nemesis> ScheduleReader::kNemesis = {
     {"tolerates", "tolerances",
      "The classes of fault that the system claims to survive. Only these are drawn, and the "
      "default mode is outages"},
-    member<&Nemesis::from>("from", "duration", "No fault starts before this time"),
+    member<&Nemesis::from>("from", "duration",
+                           "No fault starts before this time. If the defaults of `from` and "
+                           "`until` would miss the workload, its span is used"),
     member<&Nemesis::until>(
         "until", "duration",
         "No fault starts after this time; unless the mode is unbounded, all have ended by then. "
@@ -127,7 +129,7 @@ Schedule ScheduleReader::complete(const Undrawn& undrawn, const Tree& file) {
 }
 
 void ScheduleReader::read_drawn(const Nemesis& nemesis, const Tree& section) {
-  const auto drawn = draw_steps(nemesis, vocabulary_, schedule_, *variation_, windows_);
+  auto drawn = draw_steps(nemesis, vocabulary_, schedule_, *variation_, windows_);
   if (!drawn) {
     problems_.add(mark_of(section, "until", section.mark),
                   "seed " + std::to_string(variation_->strikes) + " generates more than " +
@@ -137,7 +139,8 @@ void ScheduleReader::read_drawn(const Nemesis& nemesis, const Tree& section) {
   }
   std::set<std::string> labels;
   for (const Step& step : schedule_.timeline) labels.insert(normal_name(step.label));
-  for (const Tree& tree : *drawn) {
+  schedule_.requests = std::move(drawn->requests);
+  for (const Tree& tree : drawn->steps) {
     const std::string& label = tree.find("label")->text;
     if (!labels.insert(normal_name(label)).second) {
       problems_.add(section.mark, "the timeline uses the label `" + label +

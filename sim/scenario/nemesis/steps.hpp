@@ -15,6 +15,7 @@ struct DrawnStep {
   std::string label;
   Tree step;
   bool may_stay = false;  // it can become the lasting fault
+  std::string fault{};    // the NemesisFault that it injects; empty for a step that only assists
 };
 
 // A step that does nothing.

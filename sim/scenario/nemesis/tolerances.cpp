@@ -106,7 +106,8 @@ std::vector<Tree> targets_of(const NemesisFault& fault) {
 }  // namespace tolerating
 
 Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary& vocabulary,
-                      const Schedule& schedule, Problems& problems) {
+                      const Schedule& schedule, std::vector<TestRequest>& requests,
+                      Problems& problems) {
   Tree out = make_map({}, classes.mark);
   for (const Tree& name : one_or_many(classes)) {
     const Tolerance* const row = find_named(tolerances(), name.text);
@@ -115,12 +116,22 @@ Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary&
                    known_hint(name.text, names_of(tolerances())));
       continue;
     }
+    if (find_named(requests, row->name) != nullptr) continue;
     Tree own = parse_yaml("tolerates", std::string(row->faults), problems).value_or(Tree());
     tolerating::move_to(own, name.mark);
+    requests.push_back({.kind = RequestKind::fault_class,
+                        .name = std::string(row->name),
+                        .parts = texts_of(own.entries, &Entry::key)});
     for (Entry& entry : own.entries) {
-      const bool needs_two_nodes = entry.value.find("groups") != nullptr;
-      if (out.find(entry.key) == nullptr && (!needs_two_nodes || schedule.cluster.nodes > 1))
+      if (entry.value.find("groups") == nullptr || schedule.cluster.nodes > 1) {
         out.entries.push_back(std::move(entry));
+        continue;
+      }
+      requests.push_back(
+          {.kind = RequestKind::fault,
+           .name = entry.key,
+           .omission = Omission{Omission::Cause::inapplicable, "does-not-apply",
+                                "one node cannot be split", "raise `cluster.nodes`"}});
     }
   }
   if (faults == nullptr) return out;

@@ -18,9 +18,10 @@ struct Tolerance {
 [[nodiscard]] std::vector<std::string> tolerated_fault_names();
 
 // The faults of these classes, with the changes that `faults` makes to them. It may be null.
+// Adds the classes to `requests`, and also the faults that this cluster has no use for.
 [[nodiscard]] Tree tolerated_faults(const Tree& classes, const Tree* faults,
                                     const Vocabulary& vocabulary, const Schedule& schedule,
-                                    Problems& problems);
+                                    std::vector<TestRequest>& requests, Problems& problems);
 
 // The nodes that the faults with NemesisFault::is_of_minority name as their targets.
 [[nodiscard]] std::set<NodeId> named_minority(const std::vector<NemesisFault>& faults,

@@ -39,9 +39,28 @@ class Searches(Deployed):
         for scenario, status in (flaky + steps(REPORT), 1), (flaky + WAIT, 2), (one(cluster="setup: ['false']") + WAIT, 2):
             self.assertRegex(self.search(scenario, status, "--no-shrink", seeds="1..16"), r"seed \d+: setup error")
 
+    def test_a_command_that_fails_in_a_healthy_cluster_fails_the_search(self):
+        said = self.search(one() + steps("run: { pick: [echo, 'false'] }"), 1, seeds="1..12")
+        self.assertRegex(said, "^FAIL .* operator step .*shrunk.yaml")
+        for earlier in (["crash: node-1, for: 1s"], ["crash: node-1", "after: 1s, restart: node-1"],
+                        ["stop: node-1", "after: 1s, restart: node-1"], ["loss: 50%, for: 1s"],
+                        ["isolate: node-1", "heal: true"], ["signal: { target: node-1, signal: CONT }"]):
+            scenario = one() + steps("after: 1s, wait: true", *earlier, "at: 5s, run: 'false'")
+            self.assertRegex(self.search(scenario, 1, "--no-shrink"), "^FAIL .* 2 of 2 seeds failed", earlier)
+
+    def test_a_command_that_meets_a_fault_or_an_unready_node_proves_nothing(self):
+        command = "at: 5s, run: { pick: [echo, \"sh -c 'sleep 2; false'\"] }"
+        two = one().replace("nodes: 1", "nodes: 2")
+        for fault in ("at: 4s, pause: node-2, for: 2s", "at: 6s, loss: 50%, for: 100ms", "at: 1s, crash: node-2",
+                      "at: 6s, restart: node-1", "at: 1s, signal: { target: node-2, signal: STOP }"):
+            scenario = two + steps("at: 100ms, restart: node-2", fault + ", may-miss: true", command)
+            self.assertIn("operator step", self.search(scenario, 0, seeds="1..4"), fault)
+        unready = one("ready: ':80', listens-within: 1h") + "limits: { await-system: false }\n"
+        self.assertIn("operator step", self.search(unready + steps(command), 0, seeds="1..4"))
+
     def test_a_step_has_to_complete_in_some_seed(self):
-        self.assertIn('no seed completed step "it"', self.search(one() + steps("label: it, run: 'false'"), 1))
-        self.assertIn("operator step", self.search(one() + steps("run: { pick: [echo, 'false'] }"), 0, seeds="1..12"))
+        self.assertIn('no seed completed step "it"',
+                      self.search(one() + steps("after: 1s, crash: node-1", "label: it, run: 'true'"), 1))
         self.search(one() + steps("after: 1s, upgrade-program: sh store.sh new"), 0)
         self.assertIn("to be ready", self.search(
             one("ready: ':80', listens-within: 1h") + "limits: { await-system: false }\n"

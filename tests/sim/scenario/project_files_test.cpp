@@ -35,9 +35,10 @@ Schedule materialised(const tl::expected<Scenario, Diagnostics>& scenario, std::
   return *schedule;
 }
 
-// Without the positions in its file, which only error messages use.
+// Without its origin, which only errors and reports use.
 Bytes bytes_of(Schedule schedule) {
   schedule.file.clear();
+  schedule.requests.clear();
   for (Step& step : schedule.timeline) step.where.clear();
   for (auto& [name, bound] : schedule.expect.metrics) bound.where.clear();
   return encode_schedule(schedule);

@@ -31,6 +31,7 @@ export function verdict_head(data: ComparisonData): HTMLElement {
           h('ul', {}, ...data.reasons.map((reason) => h('li', {}, reason))),
         )
       : null,
+    ...(data.not_exercised ?? []).map((sentence) => h('p', { class: 'finding' }, sentence)),
     data.stopped
       ? h(
           'p',

@@ -1,0 +1,91 @@
+// The things that a file or a flag asked to have tested, and whether each of them was.
+//
+// Invariants:
+// 1. In each run, a request is either exercised or has exactly one Omission.
+// 2. Ledgers add up: the sum for a range of seeds does not depend on where the range was split.
+// 3. Requests never influence a run.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/fields.hpp"
+
+namespace rejoin {
+
+// Campaign databases store these numbers, so new kinds go at the end.
+enum class RequestKind : std::uint8_t {
+  preset,       // `nemesis.preset`
+  fault_class,  // `nemesis.tolerates`
+  fault,        // a fault that the nemesis or an enumeration injects
+  step,         // a fault or a command in the timeline
+  invariant,
+  audit,
+  incident,
+  regression,
+};
+[[nodiscard]] std::string_view to_name(RequestKind kind);
+
+// The reason why a request was not exercised.
+struct Omission {
+  // The later a cause is in this list, the more it matters to the user.
+  enum class Cause : std::uint8_t {
+    inapplicable,  // A preset or the audit includes something that this cluster has no use for.
+    swarm,         // The seed deliberately left it out.
+    run,           // The run gave it no opportunity, but another seed may.
+    settings,      // No seed can exercise it with these settings.
+  };
+  Cause cause = Cause::run;
+  std::string code{};
+  std::string why{};     // a clause that follows "because"
+  std::string remedy{};  // an imperative clause that names the setting to change
+  std::uint64_t runs = 1;
+  friend bool operator==(const Omission&, const Omission&) = default;
+  REJOIN_FIELDS(cause, code, why, remedy, runs)
+};
+
+// A request as it is known before a run.
+struct TestRequest {
+  RequestKind kind{};
+  std::string name{};
+  std::string fault{};  // the registered fault, if it asks for one
+  // The faults of a preset or class, or the labels of the steps that inject a fault.
+  std::vector<std::string> parts{};
+  std::optional<Omission> omission{};
+  bool is_optional = false;  // The file accepts that a run may have no opportunity for it.
+};
+
+struct RequestOutcome {
+  RequestKind kind{};
+  std::string name{};
+  bool is_optional = false;
+  bool is_outage = false;  // It is a fault that stops nodes or separates them.
+  std::uint64_t runs = 0;  // the number of runs that asked for it
+  std::uint64_t exercised = 0;
+  std::map<std::string, Omission> omissions{};  // by code, in the words of the first such run
+
+  // Returns the omission that best explains why no run exercised it, or null if one did.
+  [[nodiscard]] const Omission* reason() const;
+  // Returns whether the settings ruled it out in every run.
+  [[nodiscard]] bool is_ruled_out() const;
+  friend bool operator==(const RequestOutcome&, const RequestOutcome&) = default;
+  REJOIN_FIELDS(kind, name, is_optional, is_outage, runs, exercised, omissions)
+};
+
+struct RequestLedger {
+  std::vector<RequestOutcome> outcomes{};  // sorted by kind, and then by name
+
+  // Counts one run, which exercised the request unless there is an omission.
+  RequestOutcome& count(const TestRequest& request, const std::optional<Omission>& omission);
+  void add(const RequestLedger& later);
+  // Returns null if nothing asked for it.
+  [[nodiscard]] const RequestOutcome* find(RequestKind kind, std::string_view name) const;
+  friend bool operator==(const RequestLedger&, const RequestLedger&) = default;
+  REJOIN_FIELDS(outcomes)
+};
+
+}  // namespace rejoin

@@ -1,0 +1,74 @@
+#include "model/records/search_verdict.hpp"
+
+#include <optional>
+
+namespace rejoin {
+
+namespace {
+
+bool lacks_outages(const RequestLedger& requests) {
+  bool is_requested = false;
+  for (const RequestOutcome& each : requests.outcomes) {
+    if (each.is_outage && each.exercised != 0) return false;
+    is_requested |= each.is_outage;
+  }
+  return is_requested;
+}
+
+std::optional<Diagnosis> lack_of_evidence(const SearchFindings& search) {
+  const std::string anywhere = " in any " + search.unit;
+  if (!search.never_served.empty()) return {{"never-served", search.never_served + anywhere}};
+  if (search.is_nemesis_idle) return {{"no-faults", "the nemesis injected no fault" + anywhere}};
+  if (lacks_outages(search.requests)) {
+    return {
+        {"no-outages", "the file asks for outages or partitions, but none took effect" + anywhere}};
+  }
+  if (!search.has_checked && !search.has_unreached_goal) {
+    return {{"nothing-checked",
+             "no invariant was checked" + anywhere + "; list invariants under `check`"}};
+  }
+  if (search.ran == 0 || search.vacuous != search.ran) return std::nullopt;
+  // The report names each unreached goal, which the example would only repeat.
+  const bool needs_example = !search.has_unreached_goal && !search.first_vacuous.empty();
+  return {{"no-evidence", "every " + search.unit + " is vacuous" +
+                              (needs_example ? "; " + search.first_vacuous : "")}};
+}
+
+}  // namespace
+
+std::string_view to_name(SearchVerdict verdict) {
+  switch (verdict) {
+    case SearchVerdict::pass:
+      return "pass";
+    case SearchVerdict::fail:
+      return "fail";
+    case SearchVerdict::unknown:
+      return "unknown";
+    case SearchVerdict::vacuous:
+      return "vacuous";
+    case SearchVerdict::interrupted:
+      return "interrupted";
+  }
+  return "?";
+}
+
+SearchConclusion decide_search(const SearchFindings& search) {
+  using enum SearchVerdict;
+  if (search.broke_off) return {fail, {"broke-off", "the search stopped early: " + search.stopped}};
+  if (search.has_failure) return {fail, {"failed"}};
+  if (search.ran == 0 && !search.stopped.empty()) {
+    return {search.is_interrupted  ? interrupted
+            : search.has_undecided ? unknown
+                                   : fail,
+            {"no-result",
+             "the search stopped before any " + search.unit + " had a result: " + search.stopped}};
+  }
+  if (search.has_undecided) return {unknown, {"undecided", search.why_undecided}};
+  if (const std::optional<Diagnosis> lack = lack_of_evidence(search))
+    return {vacuous, {lack->code, "the search proves nothing: " + lack->says}};
+  if (search.has_unreached_goal) return {fail, {"unreached-goal"}};
+  if (search.is_interrupted) return {interrupted, {"interrupted"}};
+  return {pass, {"held"}};
+}
+
+}  // namespace rejoin

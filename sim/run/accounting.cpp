@@ -1,0 +1,203 @@
+#include "sim/run/accounting.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "model/text/listing.hpp"
+#include "sim/faults/fault.hpp"
+#include "sim/run/verdict.hpp"
+
+namespace rejoin::sim {
+
+namespace accounting {
+namespace {
+
+using Cause = Omission::Cause;
+using Result = std::optional<Omission>;  // empty if the request was exercised
+
+bool is_outage_or_partition(const FaultSpec& fault, const FaultTraits& traits) {
+  if (traits.heals || traits.only_notifies) return false;
+  // Only a fault that stops a process stays in force when the others are healed.
+  return traits.is_outage || traits.ended_by_heal || traits.stops_later ||
+         (fault.ends && fault.stays) ||
+         std::ranges::count(fault.claims, Hold::cycles, &Claim::hold) != 0;
+}
+
+Omission guarantees_off() {
+  return {Cause::settings, "guarantees-off", "only safety is checked",
+          "remove `nemesis.mode: unbounded` and `limits.guarantees: false`"};
+}
+
+class Accountant {
+ public:
+  // `record` is null before the run.
+  Accountant(const Schedule& schedule, const RunRecord* record)
+      : schedule_(schedule), record_(record) {
+    if (record == nullptr) return;
+    for (const FaultRecord& each : record->faults) fired_.emplace(each.label, &each);
+  }
+
+  RequestLedger count_all() {
+    for (const TestRequest& each : schedule_.requests) {
+      if (each.kind == RequestKind::fault) count_fault(each);
+      if (each.kind == RequestKind::incident) ledger_.count(each, each.omission);
+    }
+    for (const TestRequest& each : schedule_.requests) {
+      if (each.kind == RequestKind::preset || each.kind == RequestKind::fault_class)
+        ledger_.count(each, result_of_group(each));
+    }
+    for (const Step& step : schedule_.timeline) count_step(step);
+    for (const std::string& name : required_invariants(schedule_)) count_invariant(name);
+    if (schedule_.limits.audit) count_audits();
+    return std::move(ledger_);
+  }
+
+ private:
+  [[nodiscard]] bool may_be_vacuous(const std::string& name) const {
+    return schedule_.expect.nothing || std::ranges::count(schedule_.expect.vacuous, name) != 0;
+  }
+
+  void count_fault(const TestRequest& request) {
+    has_generated_steps_ = true;
+    generated_.insert(request.parts.begin(), request.parts.end());
+    Result result = request.omission;
+    for (const std::string& label : request.parts) {
+      result = result_of_step(label);
+      if (!result) break;
+    }
+    const FaultSpec* const fault = Faults::find(request.fault);
+    const bool applies = !result || result->cause != Cause::inapplicable;
+    ledger_.count(request, result).is_outage =
+        fault != nullptr && applies && is_outage_or_partition(*fault, fault->traits);
+  }
+
+  [[nodiscard]] Result result_of_group(const TestRequest& group) const {
+    RequestOutcome sum;
+    for (const std::string& name : group.parts) {
+      const RequestOutcome* const fault = ledger_.find(RequestKind::fault, name);
+      if (fault == nullptr) continue;
+      if (fault->exercised != 0) return std::nullopt;
+      sum.omissions.insert(fault->omissions.begin(), fault->omissions.end());
+    }
+    const Omission* const reason = sum.reason();
+    if (reason == nullptr) {
+      return Omission{Cause::settings, "switched-off", "all of its faults are switched off",
+                      "enable one under `nemesis.faults`"};
+    }
+    Omission out = *reason;
+    // A preset may include a fault that does not apply, but the user expects some to.
+    if (out.cause == Cause::inapplicable) out.cause = Cause::settings;
+    return out;
+  }
+
+  void count_step(const Step& step) {
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    if (inject == nullptr || generated_.contains(step.label)) return;
+    // Nobody asked for the steps that only assist a drawn fault, such as the restart after it.
+    if (has_generated_steps_ && inject->may_miss && step.label.starts_with("nemesis-")) return;
+    const TestRequest request{.kind = RequestKind::step,
+                              .name = step.label,
+                              .is_optional = may_be_vacuous(inject->fault)};
+    ledger_.count(request, result_of_step(step.label)).is_outage =
+        is_outage_or_partition(*Faults::find(inject->fault), traits_of(*inject));
+  }
+
+  [[nodiscard]] Result result_of_step(const std::string& label) const {
+    if (record_ == nullptr) return std::nullopt;
+    const auto found = fired_.find(label);
+    if (found == fired_.end())
+      return Omission{Cause::run, "never-fired", "the step never fired",
+                      "change its `when` or `at`"};
+    const FaultRecord& fault = *found->second;
+    if (fault.touched == 0)
+      return Omission{Cause::run, "no-target", "there was nothing to act on",
+                      "change the `target` or the time"};
+    if (fault.command == FaultRecord::Command::disturbed) {
+      return Omission{Cause::run, "disturbed",
+                      "the command failed while a fault was in force or a node was not ready",
+                      "give it a later `at`, or `retries`"};
+    }
+    if (!fault.unfinished.empty())
+      return Omission{Cause::run, "unfinished", fault.unfinished,
+                      "remove that obstacle, or raise `limits.settle`"};
+    if (fault.did != 0 || fault.command == FaultRecord::Command::failed) return std::nullopt;
+    return Omission{Cause::run, "no-effect", "the injections had no effect",
+                    "raise `for`, or run a workload at that time"};
+  }
+
+  void count_invariant(const std::string& name) {
+    const InvariantSpec* const spec = Invariants::find(name);
+    const bool is_off = !schedule_.limits.promises && spec != nullptr && spec->liveness;
+    ledger_.count(
+        {.kind = RequestKind::invariant, .name = name, .is_optional = may_be_vacuous(name)},
+        is_off ? guarantees_off() : result_of_check(name));
+  }
+
+  [[nodiscard]] Result result_of_check(const std::string& name) const {
+    if (record_ == nullptr) return std::nullopt;
+    const VerdictScope& scope = record_->scope;
+    if (const auto gap = scope.undecided.find(name); gap != scope.undecided.end())
+      return Omission{Cause::run, "undecided", gap->second.why, "raise that limit"};
+    const auto checks = record_->judged.find(name);
+    if (checks != record_->judged.end() && checks->second != 0) return std::nullopt;
+    if (const auto gap = scope.withdrawn.find(name); gap != scope.withdrawn.end())
+      return Omission{Cause::run, "withdrawn", "faults broke its conditions",
+                      "list it under `check`"};
+    const auto why = record_->unjudged.find(name);
+    const bool has_reason = why != record_->unjudged.end() && !why->second.empty();
+    return Omission{Cause::run, "nothing-to-check",
+                    has_reason ? why->second : "there was nothing to check",
+                    "change the `timeline` or the `nemesis`"};
+  }
+
+  void count_audits() {
+    if (!capabilities_of(schedule_).has_node_options) {
+      ledger_.count(
+          {.kind = RequestKind::audit, .name = "limits.audit"},
+          Omission{Cause::settings, "built-in-only", "only the built-in store can be audited",
+                   "list invariants under `check` instead"});
+      return;
+    }
+    std::vector<TestRequest> audits;
+    for (const Promise& each : promises_of(schedule_, {}, &audits)) {
+      if (!each.is_audit) continue;
+      audits.push_back({.kind = RequestKind::audit, .name = each.invariant});
+      if (!schedule_.limits.promises) {
+        audits.back().omission = guarantees_off();
+      } else if (!each.unmet.empty()) {
+        audits.back().omission = {Cause::settings, "condition-unmet",
+                                  "the audit requires: " + join(each.unmet, "; "),
+                                  "change those settings, or list it under `check`"};
+      }
+    }
+    // The file's `check`, or a mechanism's guarantee, may cover what the audit leaves out.
+    const std::vector<std::string> checked = invariants_to_check(schedule_);
+    for (TestRequest& each : audits) {
+      each.is_optional = true;
+      const bool is_checked = std::ranges::binary_search(checked, each.name);
+      ledger_.count(each, is_checked ? result_of_check(each.name) : each.omission);
+    }
+  }
+
+  const Schedule& schedule_;
+  const RunRecord* record_;
+  std::map<std::string_view, const FaultRecord*> fired_;  // by label
+  std::set<std::string_view> generated_;  // the labels of steps that belong to another request
+  bool has_generated_steps_ = false;
+  RequestLedger ledger_;
+};
+
+}  // namespace
+}  // namespace accounting
+
+RequestLedger account_for_requests(const Schedule& schedule, const RunRecord& record) {
+  return accounting::Accountant(schedule, &record).count_all();
+}
+
+RequestLedger forecast_requests(const Schedule& schedule) {
+  return accounting::Accountant(schedule, nullptr).count_all();
+}
+
+}  // namespace rejoin::sim

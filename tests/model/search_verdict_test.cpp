@@ -1,0 +1,52 @@
+#include "model/records/search_verdict.hpp"
+
+#include <doctest/doctest.h>
+
+namespace rejoin::search_verdict_test {
+namespace {
+
+RequestLedger one_crash(const std::optional<Omission>& omission) {
+  RequestLedger out;
+  out.count({.kind = RequestKind::fault, .name = "crash"}, omission).is_outage = true;
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("a search passes only without any objection, and a failure outranks all others") {
+  for (unsigned bits = 0; bits < 1U << 9U; ++bits) {
+    const auto has = [bits](unsigned bit) { return (bits >> bit & 1U) != 0; };
+    const SearchFindings search{
+        .ran = 3,
+        .is_interrupted = has(0),
+        .has_failure = has(8),
+        .has_undecided = has(7),
+        .vacuous = has(2) ? 3U : 2U,
+        .has_checked = !has(3),
+        .never_served = has(4) ? "no read was answered" : "",
+        .is_nemesis_idle = has(5),
+        .requests = one_crash(has(6) ? std::optional(Omission{}) : std::nullopt),
+        .has_unreached_goal = has(1)};
+    using enum SearchVerdict;
+    SearchVerdict expected = has(0) ? interrupted : pass;
+    if (has(1)) expected = fail;
+    if (bits >= 1U << 2U) expected = vacuous;
+    if (has(7)) expected = unknown;
+    if (has(8)) expected = fail;
+    CAPTURE(bits);
+    CHECK(decide_search(search).verdict == expected);
+  }
+}
+
+TEST_CASE("settings explain a missing fault only if no seed could have had it") {
+  RequestLedger all = one_crash(Omission{Omission::Cause::settings, "no-spare-node"});
+  CHECK(all.outcomes.front().is_ruled_out());
+  all.add(one_crash(Omission{Omission::Cause::swarm, "not-in-swarm"}));
+  CHECK(all.outcomes.front().reason()->code == "not-in-swarm");
+  CHECK(decide_search({.ran = 2, .requests = all}).reason.code == "no-outages");
+  all.add(one_crash(std::nullopt));
+  CHECK(all.outcomes.front().reason() == nullptr);
+  CHECK(decide_search({.ran = 3, .requests = all}).verdict == SearchVerdict::pass);
+}
+
+}  // namespace rejoin::search_verdict_test
