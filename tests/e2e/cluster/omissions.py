@@ -51,7 +51,7 @@ class Reports(Commands):
             ("run", ("--set", "trials=2"), ("text", "markdown")),
             ("fuzz", (), ("text", "json", "jsonl", "junit", "github", "html", "sarif")),
             ("enumerate", ("--reorders", 1, "--from", "1s", "--until", "1050ms"), ()),
-            ("compare", ("--seeds", 1), ("text", "json", "markdown", "html", "csv")),
+            ("compare", ("--seeds", 1, "--vary", "cluster.partitions=1,2"), ("text", "json", "markdown", "html", "csv")),
         ):
             folder = self.file("").parent
             outputs = [word for kind in formats for word in ("--out", f"{kind}={folder / kind}")]

@@ -49,14 +49,14 @@ class Searches(Deployed):
             self.assertRegex(self.search(scenario, 1, "--no-shrink"), "^FAIL .* 2 of 2 seeds failed", earlier)
 
     def test_a_command_that_meets_a_fault_or_an_unready_node_proves_nothing(self):
-        command = "at: 5s, run: { pick: [echo, \"sh -c 'sleep 2; false'\"] }"
+        command = "label: test, at: 5s, run: { pick: [echo, \"sh -c 'sleep 2; false'\"] }"
         two = one().replace("nodes: 1", "nodes: 2")
         for fault in ("at: 4s, pause: node-2, for: 2s", "at: 6s, loss: 50%, for: 100ms", "at: 1s, crash: node-2",
                       "at: 6s, restart: node-1", "at: 1s, signal: { target: node-2, signal: STOP }"):
             scenario = two + steps("at: 100ms, restart: node-2", fault + ", may-miss: true", command)
-            self.assertIn("operator step", self.search(scenario, 0, seeds="1..4"), fault)
+            self.assertIn("operator step", self.search(scenario, 0, seeds="1..6"), fault)
         unready = one("ready: ':80', listens-within: 1h") + "limits: { await-system: false }\n"
-        self.assertIn("operator step", self.search(unready + steps(command), 0, seeds="1..4"))
+        self.assertIn("operator step", self.search(unready + steps(command), 0, seeds="1..6"))
 
     def test_a_step_has_to_complete_in_some_seed(self):
         self.assertIn('no seed completed step "it"',

@@ -23,8 +23,7 @@ REPLICATION = {
 }
 PRESETS = ["all", "hosts", "network", "disks", "clocks", "mild", "members", "network, hosts", "mild, operators"]
 MODES = ["bounded", "outages", "unbounded"]
-OUTAGES = {"crash", "crash-loop", "pause", "restart", "bridge", "clog", "cut", "flap", "isolate", "partition",
-           "partial-partition", "random-partition", "ring"}
+OUTAGES = {"crash", "crash-loop", "pause", "restart", "clog", "cut", "flap", "isolate", "partition", "partial-partition"}
 MILD = {"corrupt", "duplicate", "loss", "reorder", "slow-disk", "slow-link", "weather"}
 # These need a topology or real programs, so only the full report has to mention them.
 FOREIGN = {"link-down", "site-down", "signal", "stop", "reset"}
