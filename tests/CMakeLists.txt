@@ -120,11 +120,10 @@ rejoin_test("oracles/procedures: the oracle tells good histories from bad ones" 
   COMMAND python3 -B ${here}/oracles/procedures/self_test.py)
 rejoin_test("oracles/procedures: reports on generated timelines agree with the oracle" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..400)
-string(JOIN , once_wrong 422805 424750 450752 464714 490003 509849 525739 550936 551799 562985 564049 566308
-    588201 593529 595816 604414 607176 615378 620830 626755 665687 683169 700873 710591 734438 759932
-    768023 792416 796367 850483 864176 868255 882994 885606)
-rejoin_test("oracles/procedures: reports that were once wrong agree with the oracle" TIER default
-  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds ${once_wrong})
+rejoin_test("oracles/procedures: corrected reports keep their exact counts" TIER default
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/saved.py ${rejoin} corrected_reports)
+rejoin_test("oracles/procedures: timelines that corrected the oracle keep their exact counts" TIER default
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/saved.py ${rejoin} corrected_oracle)
 rejoin_test("oracles/procedures: reports on thousands of timelines agree with it" TIER nightly
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 401..6000)
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default

@@ -3,7 +3,7 @@
 Each disagreement is a class, which the driver counts, and a sentence.
 """
 
-from history import Bounds
+from bounds import Bounds
 
 READ_METRICS = ["stale_reads", "missing_reads", "non_owner_reads"]
 

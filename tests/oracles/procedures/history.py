@@ -4,40 +4,8 @@ The order comes from the times at which clients sent and received their operatio
 the store's own version numbers.
 """
 
-from typing import NamedTuple
-
+from bounds import NO, YES, either, known, maybe
 from plan import AUDITOR
-
-
-class Bounds(NamedTuple):
-    """The lowest and the highest count that fit the history."""
-
-    low: int = 0
-    high: int = 0
-
-    def __add__(self, other):
-        return Bounds(self.low + other.low, self.high + other.high)
-
-    def __and__(self, other):
-        return Bounds(min(self.low, other.low), min(self.high, other.high))
-
-    def __or__(self, other):
-        return max(self, other)
-
-    def __invert__(self):
-        return Bounds(1 - self.high, 1 - self.low)
-
-
-# An answer is the count of one event. Answers combine by `&`, `|` and `~`.
-NO, MAYBE, YES = Bounds(0, 0), Bounds(0, 1), Bounds(1, 1)
-
-
-def known(condition):
-    return YES if condition else NO
-
-
-def either(answers):
-    return max(answers, default=NO)
 
 
 def answered(read):
@@ -80,7 +48,7 @@ class Key:
             return NO
         # The order is transitive, so a change between the two can link them.
         links = [c for c in self.changes if c is b or a["call"] < c["call"] < b["call"]]
-        return MAYBE & known(any(self.may_know(c, a) for c in links))
+        return maybe("unknown-context") & known(any(self.may_know(c, a) for c in links))
 
     def may_know(self, change, a):
         """Whether version a may be in the change's context, which the history does not show."""
@@ -123,7 +91,7 @@ class Key:
         if not values(read) or not deletes:
             return NO
         old = [either(self.older(source, d) for d in deletes) for source in self.sources(read)]
-        return YES if min(old) == YES and deletes == newest else either(old) & MAYBE
+        return YES if min(old) == YES and deletes == newest else either(old) & maybe("concurrent-write")
 
     def may_hide_tombstone(self, read):
         """With version vectors, a value stays beside the tombstone of a delete that missed it."""
@@ -132,7 +100,7 @@ class Key:
 
     def behind(self, read):
         """Whether the copy that a direct read returned lacks an acknowledged version."""
-        return self.outdated(read) & (MAYBE if self.may_hide_tombstone(read) else YES)
+        return self.outdated(read) & (maybe("sibling-not-behind") if self.may_hide_tombstone(read) else YES)
 
     def current(self, read):
         """Whether the answer proves that the newest acknowledged version, or a later one, is there.
@@ -146,7 +114,7 @@ class Key:
         # NOT FOUND fits a delete, but also the loss of a write that was concurrent with it.
         if not values(read) and any(c["op"] == "write" for c in self.newest(read)):
             proven = [c for c in proven if c["call"] > last and c["id"] in read["observed"]]
-        return ~self.outdated(read) & (YES if proven else MAYBE)
+        return ~self.outdated(read) & (YES if proven else maybe("unproven-version"))
 
     def replacements(self):
         """Yield each change that may have replaced a version, and the auditor's reads before it."""

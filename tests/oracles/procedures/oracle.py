@@ -1,7 +1,8 @@
 """Decide what happened to the data, from the scenario and the history of its clients alone.
 
 The definitions are those of sim/manual/reference/verdicts.md. Where the history leaves a count
-open, the oracle gives the lowest and the highest value that fit it.
+open, the oracle gives the lowest and the highest value that fit it. Each clause that does so has a
+name in bounds.py and a history in self_test.py.
 
 It does not see Raft logs, hints, or the disks of nodes that are down.
 """
@@ -10,8 +11,8 @@ import math
 from collections import defaultdict
 from dataclasses import dataclass, field
 
-from history import (MAYBE, NO, YES, Bounds, Key, acknowledged, answered, either, has_one_try, known,
-                     telling, values)
+from bounds import NO, YES, Bounds, either, known, maybe
+from history import Key, acknowledged, answered, has_one_try, telling, values
 from plan import CHANGES, Plan, action
 
 
@@ -25,6 +26,11 @@ class Findings:
     owes_service: bool = False
     complete: bool = False  # The run reached its final reads.
     steady: bool = False  # Both rounds of final reads gave the same answers.
+
+    def clauses(self):
+        """The names of the clauses that left some count open."""
+        rows = [self.counts, *self.nodes.values()]
+        return {name for row in rows for count in row.values() for name in count.clauses}
 
 
 def replay(scenario, history):
@@ -113,19 +119,18 @@ class Oracle:
         if not plan.rebalanced and len(self.ever_stored[partition]) >= plan.replication:
             return NO
         if self.maps_may_differ:
-            return MAYBE
+            return maybe("maps-differ")
         if node in plan.restored and self.crowded and plan.rebalanced and len(self.holders(name)) < plan.replication:
-            return MAYBE  # It may still act on the map of its backup.
+            return maybe("restored-map")
         if node in self.holders(name):
-            # Both ends of a move take new writes while it waits for a dead owner.
             copy = self.copies[name].get(node)
             unseen = plan.down if not copy or self.keys[name].outdated(copy) != NO else set()
-            return YES if len(self.holders(name) | unseen) <= plan.replication else MAYBE
+            return YES if len(self.holders(name) | unseen) <= plan.replication else maybe("unfinished-move")
         if len(self.holders(name)) >= plan.replication:
             return NO
         if plan.owes_service and node in plan.up and len(plan.members) <= plan.replication:
-            return MAYBE if plan.vacant else YES
-        return MAYBE
+            return maybe("vacant-owner") if plan.vacant else YES
+        return maybe("too-few-holders")
 
     def silent_owners(self, name):
         return {node for node in self.plan.up - self.copies[name].keys()
@@ -138,7 +143,7 @@ class Oracle:
             owner = YES
             if direct:
                 same_map = read["call"] >= self.final_ns or not self.plan.rebalanced
-                owner = self.owns(read["node"], name) if same_map else MAYBE
+                owner = self.owns(read["node"], name) if same_map else maybe("earlier-map")
             counts["outdated_reads"] += outdated
             counts["outdated_direct_reads"] += outdated & known(direct)
             counts["stale_reads" if values(read) else "missing_reads"] += outdated & owner
@@ -146,7 +151,7 @@ class Oracle:
             counts["resurrecting_reads"] += key.resurrected(read)
             counts["reads_after_delete"] += known(
                 [c["op"] for c in key.before(read)[-1:]] == ["delete"])
-            returned |= key.resurrected(read) & (owner | MAYBE)
+            returned |= key.resurrected(read) & (owner | maybe("revived-at-non-owner"))
         counts["resurrections"] += returned
 
     def held(self, name, key):
@@ -161,20 +166,21 @@ class Oracle:
         for node, read in copies.items():
             current = key.current(read)
             if key.may_hide_tombstone(read):
-                current |= MAYBE
+                current |= maybe("sibling-tombstone")
             elif not values(read) and not read["observed"]:
                 # A deleted key needs no copy, unless an owner stores the deleted value.
-                current &= ~old_value if self.shows_tombstones else ~old_value | MAYBE
+                current &= ~old_value if self.shows_tombstones else ~old_value | maybe("no-tombstones")
             elif not values(read) and old_value != NO:
-                # The tombstone may be that of an earlier delete.
-                current &= ~key.outdated(read | {"output": read["observed"]}) | MAYBE
+                current &= ~key.outdated(read | {"output": read["observed"]}) | maybe("earlier-tombstone")
             held |= owners[node] & current
-        if plan.store["replicate"] == "raft" or self.silent_owners(name):
-            held |= MAYBE  # It may be in a log, or on a node that rejects reads.
+        if plan.store["replicate"] == "raft":
+            held |= maybe("raft-log")
+        if self.silent_owners(name):
+            held |= maybe("silent-owner")
         return held
 
-    def may_hide_loss(self, name, change, audits):
-        """Whether the change may have replaced a version that had already been lost."""
+    def hides_loss(self, name, change, audits):
+        """Whether the change replaced a version that had already been lost."""
         at_risk, rebalanced = self.circumstances.get(change["id"], (False, False))
         style, key = self.plan.store["replicate"], self.keys[name]
         may_arrive_late = self.may_keep_hints or len(self.plan.departed) >= self.plan.replication
@@ -182,11 +188,11 @@ class Oracle:
             # A hint can deliver it to a new owner, long after the auditor's read. So can its last
             # try, if all owners are removed just after its client has given up.
             if any(change["id"] in read["observed"] for read in key.reads):
-                return True
+                return maybe("late-write")
         if style == "quorum" and rebalanced and self.plan.cleans_up and self.plan.departed:
             # Fewer copies than owners may all be those of former owners, which a cleanup drops.
             if 0 < sum(key.current(read) == YES for read in audits) < min(self.plan.replication, len(audits)):
-                return True
+                return maybe("cleanup")
         audits = telling(audits)
         if style == "primary":
             # A deposed primary can show a version that its successor has gone on without.
@@ -201,7 +207,8 @@ class Oracle:
             audits = [read for read in audits if self.owns(read["node"], name) == YES and read["node"] not in evicted
                       and not (read["node"] in dropped and change["op"] == "write" and self.plan.departed)]
         # Without a tombstone, NOT FOUND does not show that a delete is still held.
-        return at_risk and all(key.current(read) != YES or self.is_blank(read) for read in audits)
+        unseen = at_risk and all(key.current(read) != YES or self.is_blank(read) for read in audits)
+        return maybe("unaudited-overwrite") & known(unseen)
 
     def may_skip_version(self, name):
         """Whether a change may have gone past a version that no running node had."""
@@ -227,22 +234,20 @@ class Oracle:
         undone = any(read["op"] == "read" and key.resurrected(read) == YES for read in filter(answered, key.reads))
         elsewhere = either(key.current(read) & (YES if any(map(acknowledged, key.sources(read)))
                                                 and (values(read) or not undone) and read["node"] not in plan.gone
-                                                else MAYBE) for read in telling(copies.values()))
+                                                else maybe("doubtful-copy")) for read in telling(copies.values()))
         may_return = elsewhere != NO or plan.down or not plan.owes_service
-        lost = ~self.held(name, key) & (YES if moved_on or not may_return else MAYBE)
+        lost = ~self.held(name, key) & (YES if moved_on or not may_return else maybe("may-return"))
         # A restore can undo an eviction on one side only, while the other's owner serves without the write.
         may_be_split = plan.restored and self.maps_may_differ and YES in map(key.outdated, copies.values())
         if not moved_on and name not in self.served and not may_be_split:
             lost &= ~elsewhere
-        if any(self.may_hide_loss(name, *each) for each in key.replacements()):
-            lost |= MAYBE
+        lost |= either(self.hides_loss(name, *each) for each in key.replacements())
         traces = [read for node, read in copies.items()
                   if not values(read) or self.owns(node, name) != NO]
         if (plan.emptied or plan.down) and traces and all(map(self.is_blank, traces)):
-            lost |= MAYBE  # A deleted value may have come back, on an owner that is now gone.
+            lost |= maybe("revived-on-lost-owner")
         if not self.shows_tombstones and plan.store["replicate"] == "quorum" and len(plan.departed) >= plan.replication:
-            # Without versions, a late try of a write undoes a delete, unseen if the owners then go.
-            lost |= MAYBE & known(key.changes[-1]["op"] == "delete" and any(
+            lost |= maybe("late-try") & known(key.changes[-1]["op"] == "delete" and any(
                 c["op"] == "write" and not has_one_try(c) for c in key.changes))
         # The only tombstone may be on a node that stays down, and a read of siblings does not show it.
         is_hidden = plan.down and any(map(key.may_hide_tombstone, copies.values()))
@@ -253,18 +258,18 @@ class Oracle:
                 if any(map(acknowledged, key.changes))}
         for name, verdict in lost.items():
             if self.plan.store["replicate"] == "primary":
-                # A primary whose own writes were lost may have committed them without this one.
-                verdict |= MAYBE & either(lost[other] for other in lost
-                                          if self.witness[other] == self.witness[name])
+                verdict |= maybe("same-log") & either(
+                    lost[other] for other in lost if self.witness[other] == self.witness[name])
                 if not self.plan.store["durable"] and YES in lost.values():
-                    verdict |= MAYBE  # The crashes that cut off one log may have cut off others.
+                    verdict |= maybe("other-log")
             held = self.held(name, self.keys[name])
             if any(c["op"] == "delete" for c in self.keys[name].changes):
-                held |= MAYBE  # It may need no copy.
+                held |= maybe("delete-needs-no-copy")
             # The node that served it may be no owner: it was evicted, or restarted with an old map.
-            is_doubtful = not self.plan.owes_service and self.plan.rebalanced
-            if self.plan.down and (is_doubtful or verdict != NO or self.may_skip_version(name)):
-                held &= MAYBE
+            if self.plan.down and not self.plan.owes_service and self.plan.rebalanced:
+                held &= maybe("former-owner-serves")
+            if self.plan.down and (verdict != NO or self.may_skip_version(name)):
+                held &= maybe("replaced-while-down")
             self.found.counts["lost_writes"] += verdict
             self.found.counts["unavailable_writes"] += ~held & ~verdict
             self.found.counts["writes_not_held"] += ~held | verdict
@@ -277,12 +282,11 @@ class Oracle:
         behind = either(both[pair] & key.behind(copies[node]) for pair in pairs for node in pair)
         self.found.counts["differing_keys"] += differ
         self.found.counts["unconverged_keys"] += differ | behind | (
-            MAYBE & known(self.silent_owners(name)))
+            maybe("silent-replica") & known(self.silent_owners(name)))
         self.found.counts["comparable_keys"] += either(both.values())
 
     def count_nodes(self):
-        # A restored node may have forgotten an eviction, and send writes to a node that owns nothing.
-        is_member = MAYBE if self.plan.restored and self.plan.evicts else YES
+        is_member = maybe("forgotten-eviction") if self.plan.restored and self.plan.evicts else YES
         for node in sorted(self.plan.up):
             if all(node in self.copies[name] for name in self.keys):
                 row = self.found.nodes[node] = dict(keys=NO, stale_keys=NO, missing_keys=NO)

@@ -4,7 +4,8 @@
     run.py build/rejoin --show 17 > timeline.yaml
 
 generate.py and procedures.py write the timelines, oracle.py judges their histories with the help
-of history.py and plan.py, and compare.py compares its findings with the reports.
+of history.py and plan.py, and compare.py compares its findings with the reports. The summary
+counts the timelines in which each clause of bounds.py left an answer open.
 
 It fails on any disagreement, if the oracle abstains in more than a tenth of the timelines, or if
 some procedure, finding or verdict never occurs.
@@ -24,6 +25,7 @@ from pathlib import Path
 import catalog
 import compare
 import oracle
+from bounds import CLAUSES
 from generate import generate
 from procedures import PROCEDURES
 
@@ -90,6 +92,9 @@ def examine(binary, offered, seeds):
             "findings": [name for name, count in FINDINGS.items() if found.counts[count].low],
             "verdicts": [report["verdict"]],
             "undecided": found.undecided,
+            "clauses that left a count open": found.clauses(),
+            "clauses that led to an abstention": {
+                clause for name in found.undecided for clause in found.counts[name].clauses},
         }
         results.append((scenario["seed"], occurred, compare.disagreements(scenario, found, report)))
     return results
@@ -124,6 +129,8 @@ def summarize(total, tallies, abstentions, classes):
     """Print the totals, and return the reasons for which the test fails."""
     for topic, tally in tallies.items():
         print(f"{topic}: " + ", ".join(f"{name} {n}" for name, n in sorted(tally.items())))
+    unused = sorted(CLAUSES.keys() - tallies["clauses that left a count open"].keys())
+    print("clauses that left nothing open: " + (", ".join(unused) or "none"))
     print(f"abstentions: {abstentions} of {total} timelines ({abstentions / total:.1%})")
     for name, cases in sorted(classes.items(), key=lambda item: -len(item[1])):
         seeds = " ".join(map(str, list(cases)[:6]))
