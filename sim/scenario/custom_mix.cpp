@@ -113,8 +113,7 @@ bool ScheduleReader::is_custom(const Tree& workload) const {
   if (mix == nullptr || !has_own_checker_) return false;
   const std::vector<std::string> known = names_of(kMixKeys);
   return std::ranges::any_of(mix->entries, [&known](const Entry& each) {
-    return !is_ignored(each.key) && find_named(kMixKeys, each.key) == nullptr &&
-           nearest_name(each.key, known).empty();
+    return find_named(kMixKeys, each.key) == nullptr && nearest_name(each.key, known).empty();
   });
 }
 
@@ -123,7 +122,6 @@ void ScheduleReader::read_custom_mix(const Tree& mix, action::Workload& out) {
   std::string json;
   std::uint64_t sum = 0;
   for (const Entry& each : mix.entries) {
-    if (is_ignored(each.key)) continue;
     if (!custom_input::is_name(each.key) || each.key == "txn" || each.key == "direct-read") {
       problems_.add(
           each.mark, "`" + each.key + "` cannot be the name of an operation",

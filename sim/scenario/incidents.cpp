@@ -41,7 +41,6 @@ std::vector<std::string> incident_names(const Tree* incidents, Problems& problem
   std::vector<std::string> names;
   if (incidents == nullptr) return names;
   for (const Entry& each : incidents->entries) {
-    if (is_ignored(each.key)) continue;
     check_incident(each, problems);
     names.push_back(each.key);
   }

@@ -17,6 +17,7 @@
 #include "sim/scenario/path.hpp"
 #include "sim/scenario/presets.hpp"
 #include "sim/scenario/relocation.hpp"
+#include "sim/scenario/yaml/chosen_names.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 #include "sim/scenario/yaml/pick.hpp"
 #include "sim/scenario/yaml/tree.hpp"
@@ -26,6 +27,7 @@ namespace rejoin::sim {
 
 struct Scenario::Impl {
   std::string file;
+  std::vector<std::string> files;
   Tree tree;  // merged, picks open
   Vocabulary vocabulary;
   std::string name;
@@ -128,8 +130,11 @@ class Loader {
       for (const char* own : {"name", "about", "found"}) merged.erase(own);
       merged = merge(merged, files_[i - 1], vocabulary_, problems_);
     }
+    drop_comments_among_names(merged, vocabulary_, notes_);
     return merged;
   }
+
+  [[nodiscard]] const std::vector<std::string>& chain() const { return chain_; }
 
  private:
   void add(const std::string& file, const std::string& text) {
@@ -222,6 +227,9 @@ void check_all(Scenario::Impl& impl, Problems& problems) {
 
 const std::string& Scenario::name() const {
   return impl_->name;
+}
+const std::vector<std::string>& Scenario::files() const {
+  return impl_->files;
 }
 std::uint64_t Scenario::seed() const {
   return impl_->seed;
@@ -381,7 +389,8 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
                                               const std::vector<Override>& given, bool is_keyed) {
   Problems problems;
   std::vector<std::string> notes;
-  std::optional<Tree> tree = Loader(vocabulary, problems, notes, is_keyed).load(file, text);
+  Loader loader(vocabulary, problems, notes, is_keyed);
+  std::optional<Tree> tree = loader.load(file, text);
   if (!tree) return tl::unexpected(problems.take());
   if (tree->find("name") == nullptr) {
     const std::string path = is_builtin(file) ? file.substr(file.find(':') + 1) : file;
@@ -421,6 +430,7 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   const bool retold = !overrides.empty() && story_of(*tree) != story;
 
   impl->file = file;
+  impl->files = loader.chain();
   if (retold) impl->about = described_by(overrides);
   impl->tree = *std::move(tree);
 

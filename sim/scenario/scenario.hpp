@@ -74,6 +74,8 @@ class Scenario {
   explicit Scenario(std::shared_ptr<const Impl> impl) : impl_(std::move(impl)) {}
 
   [[nodiscard]] const std::string& name() const;
+  // The file itself, and then the files that it extends. Some may be built in.
+  [[nodiscard]] const std::vector<std::string>& files() const;
   [[nodiscard]] std::uint64_t seed() const;    // of the file
   [[nodiscard]] std::uint32_t trials() const;  // of the file, 1 when absent
   // Whether the merged file has that key: `nemesis`.

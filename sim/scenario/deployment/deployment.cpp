@@ -122,7 +122,6 @@ std::string ScheduleReader::read_command(const Tree& value, std::string_view nam
 void ScheduleReader::read_processes(const Tree& map, Deployment& out) {
   if (!want_map(map, "processes")) return;
   for (const Entry& entry : map.entries) {
-    if (is_ignored(entry.key)) continue;
     if (!is_label(entry.key) || entry.key == kMainProcess || entry.key == "all") {
       problems_.add(entry.mark, "`" + entry.key + "` cannot be the name of a process",
                     "use letters, digits and `-`; `main` and `all` are taken");
@@ -213,6 +212,11 @@ void ScheduleReader::check_settings(const Tree& file) {
   }
   for (const auto& [name, mark] : settings_) {
     if (templates.find('{' + name + '}') != std::string::npos) continue;
+    if (is_ignored(name)) {
+      notes_.insert(to_text(mark) + ": `" + name +
+                    "` in `settings` is ignored, because no command uses it");
+      continue;
+    }
     problems_.add(mark, "`" + schedule_.cluster.system.name + "`: no command has {" + name +
                             "}, which `settings` gives a value");
   }

@@ -98,7 +98,7 @@ void ScheduleReader::read_systems(const Tree& cluster) {
 std::vector<Tree> ScheduleReader::read_role_sizes(const Tree& roles, const Tree& shared) {
   std::vector<Tree> systems;
   for (const Entry& entry : roles.entries) {
-    if (is_ignored(entry.key) || !want_map(entry.value, entry.key)) continue;
+    if (!want_map(entry.value, entry.key)) continue;
     if (!role_keys::is_role_name(entry.key)) {
       problems_.add(entry.mark, "`" + entry.key + "` cannot be the name of a role",
                     "use lower-case letters and `-`, and not the name of a placeholder");

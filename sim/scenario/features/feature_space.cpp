@@ -39,9 +39,7 @@ std::set<std::string> plugins_in(const Schedule& schedule) {
 bool drop_fault_presets(Tree& file) {
   Tree* const nemesis = file.find("nemesis");
   const Tree* const faults = nemesis == nullptr ? nullptr : nemesis->find("faults");
-  const auto adds_fault = [](const Entry& each) {
-    return each.value.is_map() && !is_ignored(each.key);
-  };
+  const auto adds_fault = [](const Entry& each) { return each.value.is_map(); };
   if (faults == nullptr || nemesis->find("tolerates") != nullptr ||
       std::ranges::none_of(faults->entries, adds_fault))
     return false;

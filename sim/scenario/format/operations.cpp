@@ -179,7 +179,6 @@ Operate ScheduleReader::read_configure(const Entry& entry) {
   out.kind = OperationKind::configure;
   if (!want_map(entry.value, entry.key)) return out;
   for (const Entry& each : entry.value.entries) {
-    if (is_ignored(each.key)) continue;
     const auto text = each.value.is_map()
                           ? filled(each.value)
                           : read_as<std::string>(each.value, each.key, ParamType::text);

@@ -11,6 +11,7 @@
 #include "model/text/utf8.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/format/keys.hpp"
+#include "sim/scenario/yaml/chosen_names.hpp"
 
 namespace rejoin::sim {
 
@@ -45,12 +46,14 @@ bool is_data(const Entry& entry) {
   return entry.key == "input";
 }
 
-void drop_ignored(Tree& tree) {
-  std::erase_if(tree.entries, [](const Entry& entry) { return is_ignored(entry.key); });
+void drop_ignored(Tree& tree, bool has_names = false) {
+  if (!has_names)
+    std::erase_if(tree.entries, [](const Entry& entry) { return is_ignored(entry.key); });
   for (Entry& entry : tree.entries) {
-    if (!is_data(entry)) drop_ignored(entry.value);
+    if (is_data(entry)) continue;
+    drop_ignored(entry.value, has_names ? is_pick(tree) : has_chosen_names(entry.key));
   }
-  for (Tree& item : tree.items) drop_ignored(item);
+  for (Tree& item : tree.items) drop_ignored(item, has_names);
 }
 
 // Texts that YAML reads as themselves, here and in every other reader.

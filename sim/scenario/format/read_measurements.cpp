@@ -168,8 +168,7 @@ Measurements ScheduleReader::read_measurements(const Tree& file, const Schedule&
   if (all == nullptr || !want_map(*all, "measure")) return out;
   schedule_ = schedule;
   for (const Entry& entry : all->entries) {
-    if (!is_ignored(entry.key) && want_map(entry.value, entry.key))
-      out.all.push_back(read_measurement(entry));
+    if (want_map(entry.value, entry.key)) out.all.push_back(read_measurement(entry));
     const Tree* const predict = entry.value.find("predict");
     for (const char* const name : {"cluster", "membership", "network", "raft"}) {
       const Tree* const section = file.find(name);

@@ -168,7 +168,6 @@ void ScheduleReader::read_candidates(const Tree& map, ComparisonQuestion& out) {
                      " names to strategies: { hints: hinted-handoff }");
   }
   for (const Entry& entry : map.entries) {
-    if (is_ignored(entry.key)) continue;
     ComparisonQuestion::Candidate& candidate = out.candidates.emplace_back();
     candidate.name = entry.key;
     candidate.where = to_text(entry.mark);
@@ -195,7 +194,6 @@ void ScheduleReader::read_candidates(const Tree& map, ComparisonQuestion& out) {
 void ScheduleReader::read_conditions(const Tree& map, ComparisonQuestion& out) {
   if (!want_map(map, "conditions")) return;
   for (const Entry& entry : map.entries) {
-    if (is_ignored(entry.key)) continue;
     const bool is_of_incident = normal_name(entry.key).starts_with("incidents.");
     if ((is_question_key(entry.key) && !is_of_incident) || same_name(entry.key, "sync")) {
       problems_.add(entry.mark, "`" + entry.key + "` cannot be a condition",
@@ -228,9 +226,7 @@ ComparisonQuestion ScheduleReader::read_question(const Tree& file) {
   if (const Tree* const map = file.find("candidates")) read_candidates(*map, out);
   if (const Tree* const map = file.find("conditions")) read_conditions(*map, out);
   if (const Tree* const map = file.find("incidents")) {
-    for (const Entry& each : map->entries) {
-      if (!is_ignored(each.key)) out.incidents.push_back(each.key);
-    }
+    for (const Entry& each : map->entries) out.incidents.push_back(each.key);
   }
   out.goal.is_asked =
       file.find("goal") != nullptr || !out.candidates.empty() || !out.incidents.empty();

@@ -36,13 +36,7 @@ Tree as_lines(const Entry& param, Problems& problems) {
     append_item(out.text, prefix + item.text, "\n");
   };
   for (const Tree& item : value.items) add("", item);
-  for (const Entry& entry : value.entries) {
-    if (is_ignored(entry.key)) {
-      problems.add(entry.mark, "a key that starts with `x-` is a comment, and would not be sent",
-                   "start the name of the header with `X-`");
-    }
-    add(entry.key + ": ", entry.value);
-  }
+  for (const Entry& entry : value.entries) add(entry.key + ": ", entry.value);
   if (out.text.empty()) out.text = "none";
   return out;
 }
@@ -62,10 +56,9 @@ Tree as_function_lines(const Tree& value, const std::vector<std::string>& custom
     append_item(out.text, name + ": " + text, "\n");
   };
   for (const Entry& function : value.entries) {
-    if (is_ignored(function.key)) continue;
-    if (std::ranges::count(custom, normal_name(function.key)) != 0) {
-      add(function.key + ".custom", make_scalar("true"));
-    }
+    const bool is_custom = std::ranges::count(custom, normal_name(function.key)) != 0;
+    if (is_ignored(function.key) && !is_custom) continue;  // no workload calls it
+    if (is_custom) add(function.key + ".custom", make_scalar("true"));
     if (!function.value.is_map()) add(function.key, function.value);
     for (const Entry& field : function.value.entries) {
       if (is_ignored(field.key)) continue;
@@ -141,7 +134,6 @@ void ScheduleReader::read_system(const Tree& value) {
   out.params = read_params(params, *plugin, named.mark, false);
   if (settings != nullptr && want_map(*settings, "settings")) {
     for (const Entry& entry : settings->entries) {
-      if (is_ignored(entry.key)) continue;
       if (const auto text = read_as<std::string>(entry.value, entry.key, ParamType::text)) {
         out.settings.insert_or_assign(entry.key, *text);
         settings_.emplace(entry.key, entry.mark);
@@ -171,7 +163,6 @@ Params ScheduleReader::read_program_params(const Entry& mechanism,
   const Tree* const settings = mechanism.value.find("settings");
   if (settings == nullptr || !want_map(*settings, "settings")) return out;
   for (const Entry& entry : settings->entries) {
-    if (is_ignored(entry.key)) continue;
     if (const auto text = read_as<std::string>(entry.value, entry.key, ParamType::text))
       add_setting(out, entry.key, *text);
   }

@@ -99,9 +99,7 @@ void ScheduleReader::read_topology(const Tree& topology) {
   const Tree* links = topology.find("links");
   if (links == nullptr) links = &nothing;
   if (!links->is_list()) wrong(*links, "links", "a list of { between: [site, site], latency }");
-  for (const Entry& entry : sites->entries) {
-    if (!is_ignored(entry.key)) read_site(entry);
-  }
+  for (const Entry& entry : sites->entries) read_site(entry);
   check_site_tree(*sites);
   for (const Tree& item : links->items) read_site_link(item);
   check_site_links(*sites, *links);

@@ -278,7 +278,11 @@ void ScheduleReader::read_mix(const Tree& mix, Workload& out) {
   std::uint64_t sum = 0;
   bool whole = true;
   for (const Entry& each : mix.entries) {
-    if (is_ignored(each.key)) continue;
+    if (is_ignored(each.key)) {
+      notes_.insert(to_text(each.mark) + ": `" + each.key +
+                    "` in `mix` is ignored; operations of your own need `model: custom`");
+      continue;
+    }
     if (!capabilities_of(schedule_).has_node_options && find_named(kMixKeys, each.key) == nullptr) {
       problems_.add(each.mark, "unknown key `" + each.key + "` in `mix`",
                     known_hint(each.key, names_of(kMixKeys)) +

@@ -209,7 +209,7 @@ class Reader {
       return wrong(faults, "faults", "a map of faults, such as { crash: { every: 5s..20s } }");
     }
     for (const Entry& entry : faults.entries) {
-      if (!is_ignored(entry.key)) read_fault(entry);
+      read_fault(entry);
     }
   }
 

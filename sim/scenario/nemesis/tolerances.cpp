@@ -126,7 +126,7 @@ Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary&
   if (faults == nullptr) return out;
   if (!faults->is_map()) return *faults;  // the reader rejects it
   for (const Entry& change : faults->entries) {
-    if (!is_ignored(change.key)) tolerating::apply_change(out, change, vocabulary, problems);
+    tolerating::apply_change(out, change, vocabulary, problems);
   }
   return out;
 }

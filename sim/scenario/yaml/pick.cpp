@@ -9,6 +9,7 @@
 #include "model/hash.hpp"
 #include "model/params.hpp"
 #include "model/random.hpp"
+#include "sim/scenario/yaml/chosen_names.hpp"
 #include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
@@ -101,7 +102,7 @@ void resolve(Tree& tree, const std::string& path, const Choose& choose, Problems
     return path.empty() ? normal_name(name) : path + "." + normal_name(name);
   };
   for (Entry& entry : tree.entries) {
-    if (entry.value.is_scalar() || is_ignored(entry.key)) continue;
+    if (entry.value.is_scalar() || (is_ignored(entry.key) && !has_chosen_names(path))) continue;
     const std::string inner = below_path(entry.key);
     if (inner != "nemesis.faults") resolve(entry.value, inner, choose, problems);
   }

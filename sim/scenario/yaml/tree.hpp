@@ -47,10 +47,11 @@ struct Entry;
 struct Tree {
   enum class Kind : std::uint8_t { null, scalar, list, map };
   Kind kind = Kind::null;
-  std::string text;            // of a scalar
-  bool quoted = false;         // of a scalar
-  std::vector<Tree> items;     // of a list
-  std::vector<Entry> entries;  // of a map, in the order written
+  std::string text;             // of a scalar
+  bool quoted = false;          // of a scalar
+  bool defines_anchor = false;  // of an entry's value: it or a part of it has a YAML anchor
+  std::vector<Tree> items;      // of a list
+  std::vector<Entry> entries;   // of a map, in the order written
   Mark mark;
   std::string_view alias;  // the alias under which the file gave this value, if any
 
@@ -92,7 +93,7 @@ template <class Row>
 
 // `{ pick: ... }`: a value that a seed chooses once for a run.
 [[nodiscard]] bool is_pick(const Tree& tree);
-// Keys that begin with x- are notes to people and other tools.
+// Fields that begin with x- are notes to people and other tools. For names, see chosen_names.hpp.
 [[nodiscard]] bool is_ignored(std::string_view key);
 // Letters, digits, `-` and `_`, at most kLabelMax of them.
 inline constexpr std::size_t kLabelMax = 64;

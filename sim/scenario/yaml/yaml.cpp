@@ -34,6 +34,7 @@ struct Frame {
   bool skip = false;     // the value of `key` is not kept
   YAML::anchor_t anchor = 0;
   std::size_t values_before = 0;
+  std::size_t anchors_before_key = 0;
 };
 
 // Builds a Tree from yaml-cpp's events.
@@ -168,6 +169,7 @@ class Builder final : public YAML::EventHandler {
     frame.key = key;
     frame.key_mark = at;
     frame.key_next = false;
+    frame.anchors_before_key = anchors_.size();
     frame.skip = key == "<<" || !frame.keys.insert(normal_name(key)).second;
     if (key == "<<") {
       problems_.add(at, "merge keys (`<<`) are not supported",
@@ -222,6 +224,7 @@ class Builder final : public YAML::EventHandler {
       return;
     }
     frame.key_next = true;
+    tree.defines_anchor = anchors_.size() != frame.anchors_before_key;
     // yaml-cpp places a missing value at what follows it.
     if (tree.kind == Tree::Kind::null) tree.mark = frame.key_mark;
     if (frame.skip) return;  // a duplicate was complained about; the first stays

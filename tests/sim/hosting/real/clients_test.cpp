@@ -258,7 +258,6 @@ TEST_CASE("wrong client settings are rejected before the run") {
   says(kHttp + ", not-found: [404, gone]", "`not-found` has `gone`");
   says(kHttp + ", headers: Accept", "`headers` has `Accept`");
   says(kHttp + ", headers: { A: {key} }", "must be one line of text");
-  says(kHttp + ", headers: { x-token: a }", "would not be sent");
   says(kHttp + ", ready: \":99999999999\"", "`ready` is a port");
   says(R"(read: "redis :1 GET {key}", not-found: 410)", "`not-found` is for HTTP");
 }
