@@ -91,7 +91,10 @@ ExitStatus execute(const CampaignCommand& command) {
   std::string unreadable;
   const auto all = read_ledgers(command, unreadable);
   if (!all) return fail_with(all.error());
-  auto outputs = Outputs::open(command.outputs, {.directory = command.folder});
+  Inputs inputs;
+  for (const std::string& each : folders_with_ledger(command.folder))
+    inputs.add_save_directory(each);
+  auto outputs = Outputs::open(command.outputs, inputs, {.directory = command.folder});
   if (!outputs) return fail_with(outputs.error());
   if (!outputs->takes_standard_output()) {
     print(reports::project_history_text(

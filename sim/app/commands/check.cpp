@@ -43,7 +43,10 @@ const Formats<CheckedFiles> kFormats = {
     {{"json", "report.json", "The same as --format json"}, json_text_of}};
 
 ExitStatus execute(const CheckCommand& command) {
-  auto outputs = Outputs::open(command.outputs, {.inputs = command.files, .name = "check"});
+  Inputs inputs;
+  for (const std::string& file : command.files) inputs.add_file(file, "a file to read");
+  inputs.add_command(command.options.checked_by, "a file that --checked-by uses");
+  auto outputs = Outputs::open(command.outputs, inputs, {.name = "check"});
   if (!outputs) return fail_with(outputs.error());
   CheckedFiles all;
   for (const std::string& file : command.files) {

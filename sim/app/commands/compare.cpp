@@ -174,12 +174,16 @@ ExitStatus execute(const CompareCommand& given) {
     if (!baseline) return fail_with(baseline.error());
     record.baseline = *std::move(baseline);
   }
+  Inputs inputs = sources.inputs();
   if (!command.save_baseline.empty()) {
-    const auto wrong = prepare_baseline(record.scenario, command.save_baseline);
+    const auto wrong = prepare_baseline(record.scenario, command.save_baseline, inputs);
     if (wrong) return fail_with(*wrong);
   }
-  auto opened =
-      Outputs::open(command.outputs, {.jobs = {{record.file, plan->scenarios.front().front()}}});
+  // Only --save-baseline may replace the baseline.
+  if (!command.baseline.empty())
+    inputs.add_file(existing_baseline_path(record.scenario, command.baseline), "the baseline");
+  auto opened = Outputs::open(command.outputs, inputs,
+                              {.jobs = {{record.file, plan->scenarios.front().front()}}});
   if (!opened) return fail_with(opened.error());
   Outputs& outputs = *opened;
 

@@ -12,6 +12,7 @@
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/fuzz.hpp"
+#include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/enumerate_report.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/explore/fuzz/beside.hpp"
@@ -102,6 +103,9 @@ ExitStatus execute(const EnumerateCommand& command) {
       search.save_dir.empty()
           ? folder_for(folder_below("results/enumerate", job.scenario.name()), search.selection)
           : search.save_dir;
+  if (const auto conflict = Inputs(*jobs).conflict_in_save_directory(folder);
+      conflict && !command.only_counts)
+    return fail_with(*conflict);
   sim::EnumerationProgress progress;
   progress.fingerprint = fingerprint_of(schedule, command.bounds);
   if (command.resumes) {  // before counting, which may take long

@@ -103,7 +103,7 @@ bool report(const ExplainCommand& command, const Explanation& explanation,
 ExitStatus execute(const ExplainCommand& command) {
   const auto jobs = load_for_workers(command.selection);
   if (!jobs) return fail_with(jobs.error());
-  auto outputs = Outputs::open(command.outputs, {.jobs = *jobs});
+  auto outputs = Outputs::open(command.outputs, Inputs(*jobs), {.jobs = *jobs});
   if (!outputs) return fail_with(outputs.error());
   const Job& job = jobs->front();
   const std::string arguments = arguments_of(job, command.selection);

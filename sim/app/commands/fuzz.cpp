@@ -144,9 +144,16 @@ struct Search {
   sim::FuzzPlace place;
 };
 
-tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& command) {
+// Adds the scenarios and their saved failures to `inputs`.
+tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& command, Inputs& inputs) {
   auto jobs = load_open(command.selection);
   if (!jobs) return tl::unexpected(jobs.error());
+  inputs.add_jobs(*jobs, "the scenario to run");
+  for (const Job& job : *jobs) {
+    if (auto conflict =
+            inputs.conflict_in_save_directory(folder_of(command, job, jobs->size() == 1)))
+      return tl::unexpected(*conflict);
+  }
   std::string wrong;
   std::vector<FirstLook> looks;
   for (const Job& job : *jobs) {
@@ -169,6 +176,7 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
       return tl::unexpected(
           error_text(place.error(), "--save-dir DIR: choose a writable directory"));
     }
+    inputs.add_save_directory(folder);
     out.push_back({.job = std::move((*jobs)[i]),
                    .look = looks[i],
                    .folder = folder,
@@ -292,10 +300,11 @@ ExitStatus execute(const FuzzCommand& command) {
   if (!command.chunk.empty()) return fuzz_chunk(command);
   const auto regressions = load_for_workers({.files = command.regressions});
   if (!regressions) return fail_with(regressions.error());
-  auto searches = prepare(command);
+  Inputs inputs(*regressions, "a regression file");
+  auto searches = prepare(command, inputs);
   if (!searches) return fail_with(searches.error());
-  auto opened =
-      Outputs::open(command.outputs, {.directory = searches->front().folder, .truncates = true});
+  auto opened = Outputs::open(command.outputs, inputs,
+                              {.directory = searches->front().folder, .truncates = true});
   if (!opened) return fail_with(opened.error());
   Outputs& outputs = *opened;
 

@@ -268,7 +268,7 @@ ExitStatus execute(const HuntCommand& command) {
     if (!search) return fail_with(search.error());
     searches.push_back(*std::move(search));
   }
-  auto outputs = Outputs::open(command.outputs, {.directory = "."});
+  auto outputs = Outputs::open(command.outputs, Inputs(), {.directory = "."});
   if (!outputs) return fail_with(outputs.error());
   const auto start = std::chrono::steady_clock::now();
   const Interruptible interruptible;

@@ -6,6 +6,7 @@
 
 #include "reports/html.hpp"
 #include "sim/app/cli/shared_flags.hpp"
+#include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/browser.hpp"
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/app/outputs/results_folder.hpp"
@@ -42,9 +43,8 @@ tl::expected<std::string, std::string> write_playground(const Selection& selecti
   if (!jobs) return tl::unexpected(jobs.error());
   if (const auto why = why_not_playable(*jobs)) return tl::unexpected(*why);
   const Job& job = jobs->front();
-  if (std::error_code ignored; std::filesystem::equivalent(job.file, path, ignored)) {
-    return tl::unexpected(error_text("--save: `" + path + "` is the scenario to play"));
-  }
+  if (const auto conflict = Inputs(*jobs, "the scenario to play").conflict("--save", path))
+    return tl::unexpected(*conflict);
   if (path.empty()) {
     const auto folder = make_results_folder(job.scenario.name());
     if (!folder) return folder;

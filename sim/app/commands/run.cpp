@@ -347,6 +347,10 @@ ExitStatus execute(const RunCommand& command) {
   if (!problem && command.keep_files) problem = keep_files_problem(*command.keep_files, *jobs);
   if (!problem) problem = debugging_problem(command, *jobs);
   if (problem) return fail_with(*problem);
+  const Inputs inputs =
+      Inputs(*jobs).add_command(command.verify_with, "the program of --verify-with");
+  if (const auto conflict = Outputs::conflict(command.outputs, inputs, {}))
+    return fail_with(*conflict);
   std::optional<BisectVerdict> bisected;
   if (command.bisect) bisected = judge_for_bisect(*jobs, command.selection);
   // What died once would take this process along, too.
@@ -354,7 +358,7 @@ ExitStatus execute(const RunCommand& command) {
     print(bisected->says);
     return bisected->status;
   }
-  auto outputs = Outputs::open(command.outputs, {.jobs = *jobs});
+  auto outputs = Outputs::open(command.outputs, inputs, {.jobs = *jobs});
   if (!outputs) return fail_with(outputs.error());
   // With --trace the events until then are worth more than its last words.
   for (const Job& job : *jobs) {

@@ -9,6 +9,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/hunt.hpp"
 #include "sim/app/guard.hpp"
+#include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/portrait.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/os/file.hpp"
@@ -84,6 +85,9 @@ ExitStatus execute(const ShrinkCommand& command) {
   const auto jobs = load_for_workers(command.selection);
   if (!jobs) return fail_with(jobs.error());
   if (!command.save.empty()) {
+    if (const auto conflict =
+            Inputs(*jobs, "the scenario to shrink").conflict("--save", command.save))
+      return fail_with(*conflict);
     if (const auto problem = os::check_writable(command.save)) {
       return fail_with(
           error_text("--save: " + *problem, "--save FILE names a file in another directory"));

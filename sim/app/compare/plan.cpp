@@ -8,24 +8,20 @@
 #include <utility>
 #include <variant>
 
-#include "model/hash.hpp"
 #include "model/records/metrics.hpp"
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "reports/comparison/words.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/compare/forecast.hpp"
+#include "sim/app/compare/identity.hpp"
 #include "sim/app/compare/incidents.hpp"
 #include "sim/app/compare/mixed.hpp"
 #include "sim/app/memory.hpp"
-#include "sim/os/file.hpp"
 #include "sim/run/systems/builtin/doubts.hpp"
 #include "sim/run/systems/builtin/long_run.hpp"
 #include "sim/run/systems/builtin/unused.hpp"
 #include "sim/run/systems/system.hpp"
-#include "sim/scenario/builtin.hpp"
-#include "sim/scenario/format/print.hpp"
-#include "sim/scenario/presets.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 
 namespace rejoin::app::compare_command {
@@ -279,26 +275,6 @@ void note_small_values(const sim::Scenario& scenario, std::uint64_t seed) {
   }
 }
 
-// `text`: the scenario without the strategies and the varied values. Settings of mechanisms count,
-// although not every strategy has them.
-std::string fingerprint_of(std::string text, const CompareCommand& command) {
-  for (const sim::Override& each : command.selection.overrides) {
-    if (normal_name(each.path).starts_with("sync.")) text += each.path + "=" + each.value + "\n";
-  }
-  return to_hex(hash128(as_bytes(text)));
-}
-
-ScenarioIdentity identity_of(const Job& job, const CompareCommand& command) {
-  sim::Tree settings = sim::in_order(job.scenario.tree());
-  for (const char* key : {"about", "thresholds", "goal"}) settings.erase(key);  // not of runs
-  const std::string text = os::read_or_empty(job.file);
-  return {
-      .settings_fingerprint = fingerprint_of(sim::print_yaml(settings), command),
-      .is_shipped = sim::is_builtin(job.file) ||
-                    std::ranges::count(sim::builtin_files(), text, &sim::BuiltinFile::text) != 0,
-      .uses_preset = sim::has_preset_values(job.scenario.tree())};
-}
-
 std::vector<VariedPath> vary_of(const CompareCommand& command,
                                 const ComparedMechanisms& mechanisms) {
   std::vector<VariedPath> out;
@@ -345,6 +321,26 @@ tl::expected<std::vector<Job>, std::string> load_without_strategy(Selection sele
   return load_open(selection);
 }
 
+// The scenario in each incident of the file, including those that --vary leaves out.
+std::vector<sim::Scenario> in_each_incident(const CompareCommand& command,
+                                            const ComparedMechanisms& mechanisms) {
+  std::vector<sim::Scenario> out;
+  if (incidents_of(command) == nullptr) return out;
+  CompareCommand whole{.selection = command.selection};
+  add_incidents(whole);
+  for (const std::string& name : incidents_of(whole.vary.empty() ? command : whole)->values) {
+    // An incident may be valid only with a strategy, as one with a `repair` step is.
+    for (Selection selection : {command.selection, selection_of(command, mechanisms, 0)}) {
+      selection.overrides.push_back({kIncidentPath, name});
+      if (const auto jobs = load_without_strategy(selection)) {
+        out.push_back(jobs->front().scenario);
+        break;
+      }
+    }
+  }
+  return out;
+}
+
 // The plan without its scenarios.
 tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& command,
                                                      const ComparedMechanisms& mechanisms) {
@@ -376,7 +372,9 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   out.scenario = job.scenario.name();
   out.file = job.file;
   if (schedule) out.about = about_of(job, *schedule);
-  out.fingerprint = fingerprint_of(job.scenario.merged(), command);
+  const ScenarioIdentity identity =
+      identity_of(job, in_each_incident(command, mechanisms), command.selection.overrides);
+  out.fingerprint = identity.current.whole;
   out.strategies = command.strategies;
   out.flag = command.flag;
   if (out.flag.empty() && command.candidates.empty())
@@ -404,7 +402,7 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
     out.help.emplace(spec.name, spec.help);
   }
   out.metrics = command.metrics;
-  return ComparisonPlan{.record = std::move(out), .identity = identity_of(job, command)};
+  return ComparisonPlan{.record = std::move(out), .identity = identity};
 }
 
 // Text for standard error if a setting would erase what tells the strategies apart.

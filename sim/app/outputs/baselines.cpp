@@ -20,6 +20,9 @@ namespace fs = std::filesystem;
 
 namespace {
 
+// Starts a saved fingerprint of the settings, unless an older version computed it.
+constexpr const char* kFingerprintVersion = "2:";
+
 std::string baselines_of(const std::string& scenario) {
   return "results/baselines/" + folder_name(scenario);
 }
@@ -37,12 +40,6 @@ std::string older_baselines_of(const std::string& scenario) {
 std::string owner_of_baseline(const std::string& path) {
   const auto saved = reports::read_baseline(os::read_or_empty(path));
   return saved ? saved->scenario : "";
-}
-
-std::string existing_baseline_path(const std::string& scenario, const std::string& name) {
-  const std::string own = baseline_path(scenario, name);
-  const std::string old = older_baselines_of(scenario) + "/" + name + ".json";
-  return ::access(own.c_str(), F_OK) != 0 && owner_of_baseline(old) == scenario ? old : own;
 }
 
 // Moves the older baseline of another scenario from `path` to that scenario's own directory.
@@ -80,6 +77,12 @@ std::string lack_of_overlap(const ComparisonRecord& record, const ComparisonBase
 
 }  // namespace
 
+std::string existing_baseline_path(const std::string& scenario, const std::string& name) {
+  const std::string own = baseline_path(scenario, name);
+  const std::string old = older_baselines_of(scenario) + "/" + name + ".json";
+  return ::access(own.c_str(), F_OK) != 0 && owner_of_baseline(old) == scenario ? old : own;
+}
+
 std::vector<std::string> saved_baselines(const std::string& scenario) {
   std::vector<std::string> out;
   std::error_code error;
@@ -93,7 +96,10 @@ std::vector<std::string> saved_baselines(const std::string& scenario) {
   return out;
 }
 
-std::optional<std::string> prepare_baseline(const std::string& scenario, const std::string& name) {
+std::optional<std::string> prepare_baseline(const std::string& scenario, const std::string& name,
+                                            const Inputs& inputs) {
+  if (auto conflict = inputs.conflict("--save-baseline", baseline_path(scenario, name)))
+    return conflict;
   const std::string folder = baselines_of(scenario);
   const auto wrong = [&](int why) {
     return cannot_text("write", baseline_path(scenario, name), why, "--save-baseline");
@@ -109,7 +115,8 @@ std::optional<std::string> save_baseline(const ComparisonRecord& record,
                                          const ScenarioIdentity& identity,
                                          const std::string& name) {
   const std::string path = baseline_path(record.scenario, name);
-  const std::string text = reports::baseline_json(record, identity.settings_fingerprint);
+  const std::string text =
+      reports::baseline_json(record, kFingerprintVersion + identity.current.settings);
   if (const std::error_code error = make_room_at(path, name))
     return cannot_text("move", path, error.value(), "--save-baseline");
   if (os::write_atomically(path, escape_controls(text))) {
@@ -140,8 +147,11 @@ tl::expected<ComparisonBaseline, std::string> load_baseline(const ComparisonReco
     return reject("belongs to the scenario `" + saved->scenario + "`, not `" + record.scenario +
                   "`");
   }
-  const bool is_same = saved->fingerprint == record.fingerprint ||
-                       saved->settings_fingerprint == identity.settings_fingerprint;
+  const bool is_older = !saved->settings_fingerprint.starts_with(kFingerprintVersion);
+  const bool is_same =
+      is_older ? saved->fingerprint == identity.older.whole ||
+                     saved->settings_fingerprint == identity.older.settings
+               : saved->settings_fingerprint == kFingerprintVersion + identity.current.settings;
   // Older baselines have only the fingerprint that includes the description.
   const bool may_be_same = saved->settings_fingerprint.empty() && identity.is_shipped;
   const bool has_older_preset =
@@ -156,6 +166,11 @@ tl::expected<ComparisonBaseline, std::string> load_baseline(const ComparisonReco
                 (has_older_preset ? "preset" : "description") +
                 " of this scenario changed, so rejoin cannot "
                 "verify that the file and --set values are the same; save it again with " +
+                save + "\n");
+  } else if (is_older && !identity.is_older_complete) {
+    print_error("warning: the baseline `" + name +
+                "` is from an older version, so rejoin cannot verify that all incidents and names "
+                "that start with `x-` are the same; save it again with " +
                 save + "\n");
   }
   saved->baseline.name = name;

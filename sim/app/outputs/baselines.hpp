@@ -11,21 +11,33 @@
 #include "model/records/comparison_record.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/app/inputs/inputs.hpp"
 
 namespace rejoin::app {
 
-// Identifies the scenario of a baseline, in addition to ComparisonRecord::fingerprint.
+struct Fingerprints {
+  std::string whole;     // ComparisonRecord::fingerprint
+  std::string settings;  // does not depend on the scenario's description, thresholds or goal
+};
+
+// Identifies the scenario of a baseline.
 struct ScenarioIdentity {
-  std::string settings_fingerprint;  // does not depend on the scenario's description
-  bool is_shipped = false;           // an upgrade of rejoin may have changed its description
-  bool uses_preset = false;          // a new simulation version may have changed its settings
+  Fingerprints current;
+  Fingerprints older;             // as older versions computed them
+  bool is_older_complete = true;  // those cover every incident, and every other name
+  bool is_shipped = false;        // an upgrade of rejoin may have changed its description
+  bool uses_preset = false;       // a new simulation version may have changed its settings
 };
 
 // The names of those that exist, sorted.
 [[nodiscard]] std::vector<std::string> saved_baselines(const std::string& scenario);
-// Makes the folder, and sees that it can be written to.
+// The file that load_baseline reads, which may be in the directory of an older version.
+[[nodiscard]] std::string existing_baseline_path(const std::string& scenario,
+                                                 const std::string& name);
+// Makes the folder, and checks that the baseline can be written and would replace no input.
 [[nodiscard]] std::optional<std::string> prepare_baseline(const std::string& scenario,
-                                                          const std::string& name);
+                                                          const std::string& name,
+                                                          const Inputs& inputs);
 [[nodiscard]] std::optional<std::string> save_baseline(const ComparisonRecord& record,
                                                        const ScenarioIdentity& identity,
                                                        const std::string& name);

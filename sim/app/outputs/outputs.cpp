@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
@@ -63,6 +64,12 @@ void add_request(Args& args, OutRequests& requests, const OutRequest& request) {
   requests.all.push_back(request);
 }
 
+// Empty if the report goes to a new directory below results/.
+std::string path_of(const OutRequest& request, const Outputs::Place& place) {
+  if (!request.file.empty() || place.directory.empty()) return request.file;
+  return place.directory + "/" + std::string(request.format.file);
+}
+
 }  // namespace
 
 const OutRequest* OutRequests::find(std::string_view format) const {
@@ -100,28 +107,29 @@ OutRequests read_outputs(Args& args, const FormatInfos& formats, bool needs_page
   return out;
 }
 
-tl::expected<Outputs, std::string> Outputs::open(const OutRequests& requests, const Place& place) {
+std::optional<std::string> Outputs::conflict(const OutRequests& requests, const Inputs& inputs,
+                                             const Place& place) {
+  for (const OutRequest& request : requests.all) {
+    if (request.file == "-") continue;
+    if (auto found = inputs.conflict("--out", path_of(request, place))) return found;
+  }
+  const char* const summary = std::getenv("GITHUB_STEP_SUMMARY");
+  if (summary == nullptr || requests.find("github") == nullptr) return std::nullopt;
+  return inputs.conflict("GITHUB_STEP_SUMMARY", summary);
+}
+
+tl::expected<Outputs, std::string> Outputs::open(const OutRequests& requests, const Inputs& inputs,
+                                                 const Place& place) {
+  if (auto found = conflict(requests, inputs, place)) return tl::unexpected(*found);
   Outputs out;
   out.opens_page_ = requests.opens_page;
   bool needs_directories = false;
   for (const OutRequest& request : requests.all) {
     Target& target = out.targets_.emplace_back(Target{.format = request.format.name});
-    if (request.file.empty() && place.directory.empty()) {
+    const std::string path = path_of(request, place);
+    if (path.empty()) {
       needs_directories = true;
       continue;
-    }
-    const std::string path = request.file.empty()
-                                 ? place.directory + "/" + std::string(request.format.file)
-                                 : request.file;
-    for (const Job& job : place.jobs) {
-      if (std::error_code ignored; fs::equivalent(job.file, path, ignored)) {
-        return tl::unexpected(error_text("--out: `" + path + "` is the scenario to run"));
-      }
-    }
-    for (const std::string& input : place.inputs) {
-      if (std::error_code ignored; fs::equivalent(input, path, ignored)) {
-        return tl::unexpected(error_text("--out: `" + path + "` is a file to read"));
-      }
     }
     using Mode = OutputFile::Mode;
     const Mode at_once = request.format.name == "jsonl" ? Mode::share : Mode::truncate;

@@ -18,6 +18,7 @@
 
 #include "sim/app/cli/args.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/output_file.hpp"
 
 namespace rejoin::app {
@@ -80,18 +81,20 @@ struct OutputPart {
 class Outputs {
  public:
   struct Place {
-    // Each job gets a new directory below results/, and its scenario file is never overwritten.
+    // Each job gets a new directory below results/.
     std::vector<Job> jobs{};
     std::string directory{};  // if not empty, it replaces those below results/
     bool truncates = false;   // at once, so that no stale report survives a killed process
-    // Of a command without jobs: the files that it reads, which are never overwritten, and the name
-    // of its directory below results/.
-    Words inputs{};
-    std::string name{};
+    std::string name{};       // of the directory below results/, for a command without jobs
   };
-  // The error is text for standard error.
+  // The error is text for standard error. No file is opened if one of them is an input.
   [[nodiscard]] static tl::expected<Outputs, std::string> open(const OutRequests& requests,
+                                                               const Inputs& inputs,
                                                                const Place& place);
+  // Only that check, for a command that runs something before it opens its outputs.
+  [[nodiscard]] static std::optional<std::string> conflict(const OutRequests& requests,
+                                                           const Inputs& inputs,
+                                                           const Place& place);
 
   // A report goes to standard output, in place of the usual one.
   [[nodiscard]] bool takes_standard_output() const;

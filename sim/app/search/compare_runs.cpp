@@ -170,9 +170,22 @@ std::optional<sim::MasterFailure> RunSources::run_on_backend(
   return sim::run_master(remote->plan, *remote->engine, ledger, collector);
 }
 
+Inputs RunSources::inputs() const {
+  Inputs out;
+  for (const auto& cells : plan_.scenarios) {
+    for (const sim::Scenario& each : cells) out.add_scenario(each, "the scenario to run");
+  }
+  out.add_file(folder_ + kSavedRuns, "the progress of this comparison");
+  out.add_file(folder_ + "/" + sim::kLedgerFile, "the progress of this comparison");
+  return out;
+}
+
 ExitStatus RunSources::write_chunk(sim::CompareOptions options) {
   const std::string list =
       std::filesystem::path(command_.chunk).parent_path().string() + kTasksEnding;
+  if (const auto conflict =
+          inputs().add_file(list, "the list of runs").conflict("--chunk", command_.chunk))
+    return fail_with(*conflict);
   const auto all = decode<std::vector<sim::CompareTask>>(as_bytes(os::read_or_empty(list)));
   const auto is_known = [this](const sim::CompareTask& task) {
     return task.strategy < plan_.scenarios.size() && task.cell < plan_.record.cells();

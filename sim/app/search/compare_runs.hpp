@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/app/compare/plan.hpp"
+#include "sim/app/inputs/inputs.hpp"
 #include "sim/app/search/spread.hpp"
 #include "sim/explore/compare/compare.hpp"
 
@@ -34,6 +35,8 @@ class RunSources {
       const std::function<bool(std::uint64_t)>& goes_on);
   // For a command with `chunk`. Its seeds are positions in the list of tasks beside that folder.
   [[nodiscard]] ExitStatus write_chunk(sim::CompareOptions options);
+  // The files of every strategy and cell, and those from which the comparison resumes.
+  [[nodiscard]] Inputs inputs() const;
 
  private:
   [[nodiscard]] const sim::ChunkOrigin& origin();

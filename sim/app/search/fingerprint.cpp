@@ -62,7 +62,13 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
 
 std::string folder_below(const std::string& top, const std::string& scenario) {
   const bool leads_out = ("/" + scenario + "/").find("/../") != std::string::npos;
-  return leads_out ? lasting_folder(top, scenario) : top + "/" + scenario;
+  if (leads_out) return lasting_folder(top, scenario);
+  const std::string own = top + "/" + folder_name(scenario);
+  const std::string old = top + "/" + scenario;
+  std::error_code ignored;
+  return !std::filesystem::exists(own, ignored) && std::filesystem::is_directory(old, ignored)
+             ? old
+             : own;
 }
 
 std::string folder_for(const std::string& folder, const Selection& selection) {

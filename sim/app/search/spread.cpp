@@ -12,6 +12,7 @@
 #include "model/wire.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/seed_line.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/os/file.hpp"
@@ -161,6 +162,8 @@ tl::expected<Remote, std::string> open_remote(const Spread& spread, const std::s
 }
 
 ExitStatus write_chunk(const FuzzCommand& command, const Job& job, sim::FuzzOptions options) {
+  if (const auto conflict = Inputs(std::vector{job}).conflict("--chunk", command.chunk))
+    return fail_with(*conflict);
   sim::SeedChunk chunk{.origin = spreading::origin_of(command, job),
                        .first = command.seeds.first,
                        .last = command.seeds.last};

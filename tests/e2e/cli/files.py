@@ -160,4 +160,5 @@ class Inputs(Folder):
         self.assertIn("checked: ", self.call(0, "list", "invariants", "-v"))
 
 
-unittest.main()
+if __name__ == "__main__":
+    unittest.main()
