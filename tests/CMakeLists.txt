@@ -114,6 +114,8 @@ rejoin_test("oracles/causes: the causes of generated failures are true" TIER ext
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin})
 rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 1000)
+rejoin_test("e2e/cli: inputs are not overwritten, and names may start with x-" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/cli/inputs.py ${rejoin})
 rejoin_test("oracles/requests: a sample of searches reports every absent fault" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 37)
 rejoin_test("oracles/requests: searches report every absent fault, and agree with single runs" TIER extended

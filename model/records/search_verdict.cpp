@@ -10,7 +10,7 @@ bool lacks_outages(const RequestLedger& requests) {
   bool is_requested = false;
   for (const RequestOutcome& each : requests.outcomes) {
     if (each.is_outage && each.exercised != 0) return false;
-    is_requested |= each.is_outage;
+    is_requested |= each.is_outage && !each.is_optional;
   }
   return is_requested;
 }
@@ -23,9 +23,10 @@ std::optional<Diagnosis> lack_of_evidence(const SearchFindings& search) {
     return {
         {"no-outages", "the file asks for outages or partitions, but none took effect" + anywhere}};
   }
-  if (!search.has_checked && !search.has_unreached_goal) {
+  if (!search.has_checked) {
     return {{"nothing-checked",
-             "no invariant was checked" + anywhere + "; list invariants under `check`"}};
+             "no invariant was checked" + anywhere +
+                 (search.has_unreached_goal ? "" : "; list invariants under `check`")}};
   }
   if (search.ran == 0 || search.vacuous != search.ran) return std::nullopt;
   // The report names each unreached goal, which the example would only repeat.

@@ -152,8 +152,10 @@ Texts brief_omissions(const CampaignRecord& record, const CampaignTextOptions& o
   const bool has_room = all_groups(record).empty() && (options.files <= 2 || failed(record));
   const Texts named = never_judged(record);
   return brief_omission_sentences(record.scope, [&](const RequestOutcome& each) {
+    const std::string name =
+        each.kind == RequestKind::step ? "step \"" + each.name + '"' : each.name;
     return each.is_ruled_out() ||
-           (has_room && is_missed(each) && std::ranges::count(named, each.name) == 0);
+           (has_room && is_missed(each) && std::ranges::count(named, name) == 0);
   });
 }
 

@@ -98,8 +98,9 @@ std::vector<FaultTotal> fault_totals(const RunRecord& record) {
     total.unit = fault.unit;
     total.of = fault.of;
     ++total.steps;
-    total.effective +=
-        fault.touched != 0 && (fault.did != 0 || !fault.unfinished.empty()) ? 1U : 0U;
+    const bool has_acted = fault.did != 0 || !fault.unfinished.empty() ||
+                           fault.command == FaultRecord::Command::failed;
+    total.effective += fault.touched != 0 && has_acted ? 1U : 0U;
     total.touched += fault.touched;
     total.did += fault.did;
   }

@@ -117,8 +117,11 @@ class Accountant {
     if (fault.command == FaultRecord::Command::disturbed) {
       return Omission{Cause::run, "disturbed",
                       "the command failed while a fault was in force or a node was not ready",
-                      "give it a later `at`, or `retries`"};
+                      "give the step an `at` after the faults have ended"};
     }
+    if (fault.command == FaultRecord::Command::failed && fault.may_miss)
+      return Omission{Cause::run, "failure-allowed", "the command failed, which `may-miss` allows",
+                      "make it a step without `may-miss`"};
     if (!fault.unfinished.empty())
       return Omission{Cause::run, "unfinished", fault.unfinished,
                       "remove that obstacle, or raise `limits.settle`"};

@@ -9,6 +9,7 @@
 #include "model/text/strings.hpp"
 #include "sim/explore/budget.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
+#include "sim/explore/shrink/controls.hpp"
 #include "sim/explore/shrink/drawn_settings.hpp"
 #include "sim/explore/shrink/retries.hpp"
 #include "sim/faults/fault.hpp"
@@ -147,16 +148,6 @@ class Ground {
   Duration settle_quiet_{};
 };
 
-bool is_fault(const Step& step) {
-  return std::holds_alternative<action::Inject>(step.action) ||
-         std::holds_alternative<action::End>(step.action);
-}
-
-Schedule without_faults(const Schedule& schedule) {
-  std::vector<bool> marked;
-  for (const Step& step : schedule.timeline) marked.push_back(is_fault(step));
-  return without_steps(schedule, marked);
-}
 // But for what happens in it.
 bool is_same_world(Schedule a, Schedule b) {
   a.timeline.clear();
@@ -364,10 +355,16 @@ class Shrinker {
   // blame themselves.
   [[nodiscard]] bool is_fair(const Schedule& candidate) {
     if (options_.sound != nullptr) return !fails_soundly(candidate);
-    if (std::ranges::none_of(schedule_.timeline, is_fault)) return true;
+    const Schedule control = control_of(schedule_, signature_);
+    const Schedule new_control = control_of(candidate, signature_);
+    // A command may rely on any earlier step. If it fails without faults, no run shows on which.
+    if (is_failed_command(signature_))
+      return encode_schedule(control) == encode_schedule(new_control) ||
+             (!shows_once(new_control) && !shows_once(control));
+    if (control.timeline.size() == schedule_.timeline.size()) return true;
     // With a short limit, even the start of the cluster leaves a shortened timeline undecided.
     if (!is_unknown(signature_) && is_same_world(candidate, schedule_)) return true;
-    return shows_once(without_faults(schedule_)) || !shows_once(without_faults(candidate));
+    return shows_once(control) || !shows_once(new_control);
   }
 
   [[nodiscard]] bool is_out_of_time() const {
@@ -468,8 +465,8 @@ class Shrinker {
         if (!answer) continue;
         const auto i = static_cast<std::size_t>(answer->task);
         const Trial trial = trial_of(schedule_.seed, *answer);
-        shows.at(i) =
-            trial.shows(signature_) && recovery_time(candidates[i], trial.began) >= recovery_;
+        shows.at(i) = trial.shows(signature_) && !breaks_command(trial, confirmed_->trial) &&
+                      recovery_time(candidates[i], trial.began) >= recovery_;
       }
     }
     for (std::size_t i = 0; i < candidates.size(); ++i) {

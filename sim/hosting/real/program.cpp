@@ -66,6 +66,12 @@ class ProgramNode final : public GuestNode {
 
   [[nodiscard]] Operable* operable() override { return &supervisor_; }
   [[nodiscard]] bool is_starting() const override { return !is_ready(); }
+  [[nodiscard]] bool is_out_of_service() const override {
+    if (has_programs()) return !is_ready() || supervisor_.is_interfered_with();
+    // The launch follows at once, and a program with nothing to wait for is then ready.
+    return requests_.ready_port != 0 || requests_.probe ||
+           !options().deployment.first_start.empty();
+  }
   void on_exit(const GuestProcess& process, int status) override {
     if (!supervisor_.on_exit(process, status)) GuestNode::on_exit(process, status);
   }

@@ -2,14 +2,12 @@
 
 #include <algorithm>
 
-#include "sim/kernel/operable.hpp"
 #include "sim/kernel/resident.hpp"
 
 namespace rejoin::sim {
 
 FactSet CommandWatch::interests() const {
-  return fact_set<fact::FaultEnded, fact::ProcessCrashed, fact::ProcessHalted,
-                  fact::ProcessStarted>();
+  return fact_set<fact::FaultEnded, fact::ProcessCrashed, fact::ProcessHalted>();
 }
 
 void CommandWatch::after_fact(MonotonicTime /*at*/, const FactSource& source, const Fact& fact) {
@@ -34,9 +32,7 @@ void CommandWatch::on_injected(const Step& step, const std::string& /*says*/,
   disturb_running();
   // Another step may start a stopped node, so the node's state says whether such a fault is over.
   const FaultSpec& fault = *Faults::find(std::get<action::Inject>(step.action).fault);
-  const bool stops_node =
-      fault.stays && std::ranges::count(fault.claims, Hold::kills, &Claim::hold) != 0;
-  if (injection.end && !stops_node) in_force_.insert(step.label);
+  if (injection.end && !fault.stays) in_force_.insert(step.label);
 }
 
 void CommandWatch::on_completed(const Step& step) {
@@ -49,16 +45,15 @@ bool CommandWatch::has_unready_node() const {
     if (kernel_.is_spare(host)) continue;
     if (!kernel_.is_up(host)) return true;
     const Resident* const machine = kernel_.resident(host);
-    if (machine != nullptr && machine->is_starting()) return true;
-    const Operable* const programs = kernel_.operable(host);
-    if (programs != nullptr && programs->stage() >= Operable::Stage::stopping) return true;
+    if (machine != nullptr && machine->is_out_of_service()) return true;
   }
   return false;
 }
 
 void CommandWatch::add_to(RunRecord& record, const Timeline& timeline, bool expectations) const {
-  for (const Diagnosis& missed : timeline.unmet()) {
+  for (Diagnosis missed : timeline.unmet()) {
     const bool counts = expectations || !disturbed_.contains(missed.field("cause"));
+    if (!counts) missed.says = "during a fault, or while a node was not ready: " + missed.says;
     counts ? record.add_unmet(missed) : record.warn(missed);
   }
   if (!timeline.first_excused().code.empty()) record.warn(timeline.first_excused());

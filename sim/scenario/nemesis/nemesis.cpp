@@ -238,6 +238,7 @@ class Reader {
     const bool known = declared(fault);
     const Tree* const own = own_faults_ == nullptr ? nullptr : own_faults_->find(entry.key);
     fault.has_own_every = own != nullptr && own->find("every") != nullptr;
+    fault.has_own_length = own != nullptr && own->find("for") != nullptr;
     if (wanted == "signal" && (other != nullptr ? other->text : entry.key) == "crash") {
       set_value(fault, "signal", make_scalar("KILL", entry.mark));
     }

@@ -55,6 +55,7 @@ struct NemesisFault {
   bool keeps_damage = false;    // its victims restart on their damaged files, and are not wiped
   bool is_of_minority = false;  // its victims come from one minority, the same for the whole run
   bool has_own_every = false;   // the file gives `every`
+  bool has_own_length = false;  // the file gives `for`
 };
 
 struct Nemesis {
@@ -71,6 +72,7 @@ struct Nemesis {
   bool is_dense = false;  // every second swarm has five faults in eight, and not one in four
   Share lasting{};        // of the seeds
   Share aim{};            // of the crashes: see aimed_crashes.hpp
+  bool follows_workload = false;  // see window.hpp
   // The presets and classes, and those of their faults that are missing from `faults`.
   std::vector<TestRequest> requests{};
 };

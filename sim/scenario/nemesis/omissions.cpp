@@ -27,6 +27,9 @@ std::optional<Omission> why_inapplicable(const NemesisFault& fault, const Schedu
   const auto problem =
       plugin.problem ? plugin.problem(params_of(plugin, first), schedule) : std::nullopt;
   if (!problem) return std::nullopt;
+  if (plugin.traits.removes_member)
+    return Omission{Omission::Cause::settings, "no-spare-member", problem->says,
+                    "raise `cluster.nodes`"};
   return Omission{kCause, "does-not-apply", problem->says, "change `cluster` or `nemesis.preset`"};
 }
 
@@ -61,7 +64,9 @@ std::optional<Omission> omission_from_preset(const NemesisFault& fault, Nemesis:
     return Omission{
         kCause, "no-spare-node",
         "a bounded nemesis keeps a majority available, and this cluster has no node to spare",
-        "set `nemesis.mode: outages`, or use three or more nodes and copies"};
+        may_destroy(plugin) || plugin.nemesis.lies
+            ? "use three or more nodes and copies"
+            : "set `nemesis.mode: outages`, or use three or more nodes and copies"};
   }
   return std::nullopt;
 }
@@ -74,16 +79,23 @@ Omission omission_from_draw(const NemesisFault& fault, const Nemesis& nemesis,
             "the timeline already takes down every node that a bounded nemesis can spare",
             "set `nemesis.mode: outages`, or give those steps an `at` and a shorter `for`"};
   }
+  // An explicit `until` would bring back the default `from`, which misses the workload.
+  const std::string more_room =
+      (nemesis.follows_workload ? "lengthen the workload" : "raise `nemesis.until`") +
+      std::string(", or lower `every` under `nemesis.faults`");
   if (!draw.may_get_window && fault.every.min >= nemesis.until - nemesis.from) {
-    return {settings, "window-too-short", "the nemesis ends before the first injection is due",
-            "raise `nemesis.until`, or lower `every` under `nemesis.faults`"};
+    return {settings, "window-too-short",
+            nemesis.follows_workload
+                ? "the nemesis ends with the workload, before the first injection is due"
+                : "the nemesis ends before the first injection is due",
+            more_room};
   }
   if (!draw.is_in_swarm) {
     return {swarm, "not-in-swarm", "each seed enables only some of the faults",
-            "run more seeds, or set `nemesis.swarm: false`"};
+            "try more seeds, or set `nemesis.swarm: false`"};
   }
   return {run, "no-room", "no injection fitted into the time and the limits of the nemesis",
-          "run more seeds, raise `nemesis.until`, or lower `every` under `nemesis.faults`"};
+          "try more seeds, " + more_room};
 }
 
 }  // namespace rejoin::sim

@@ -17,6 +17,7 @@ constexpr Duration kEstimateMax = 24h * 365 * 50;  // Sums of such estimates can
 struct Span {
   Duration from{};
   Duration until{};
+  [[nodiscard]] Duration length() const { return until - from; }
 };
 
 Duration repeated(Duration each, std::uint64_t times) {
@@ -74,31 +75,55 @@ std::vector<Span> workload_spans(const Schedule& schedule) {
   return out;
 }
 
+// The window misses if no fault is due in time. It also misses if it only grazes the workloads: it
+// covers less than half of them, and so little that some fault is never due.
+bool misses(const Nemesis& nemesis, const std::vector<Span>& workloads) {
+  constexpr Duration kAmpleOverlap = 10s;
+  const auto overlap_after = [&](Duration gap) {
+    Duration sum{};
+    for (const Span& each : workloads) {
+      const Span common{std::max(each.from, nemesis.from.time_since_epoch() + gap),
+                        std::min(each.until, nemesis.until.time_since_epoch())};
+      sum += std::max(common.length(), 0ns);
+    }
+    return sum;
+  };
+  DurationRange first_gaps{kWindowMax, 0ns};
+  for (const NemesisFault& fault : nemesis.faults)
+    first_gaps = {std::min(first_gaps.min, fault.every.min),
+                  std::max(first_gaps.max, fault.every.min)};
+  Duration total{};
+  for (const Span& each : workloads) total += std::min(each.length(), kWindowMax);
+  const Duration overlap = overlap_after(0ns);
+  return overlap_after(first_gaps.min) == 0ns ||
+         (overlap < std::min(kAmpleOverlap, total / 2) && overlap <= first_gaps.max);
+}
+
 }  // namespace
 }  // namespace nemesis_window
 
 void fit_window_to_workload(Nemesis& nemesis, const Schedule& schedule) {
   using namespace nemesis_window;
-  Duration first_gap = kWindowMax;
-  for (const NemesisFault& fault : nemesis.faults) first_gap = std::min(first_gap, fault.every.min);
-  const Duration first_fault = nemesis.from.time_since_epoch() + first_gap;
-  Span all{.from = kEstimateMax};
-  for (const Span& each : workload_spans(schedule)) {
-    if (each.until > first_fault &&
-        std::max(each.from, first_fault) < nemesis.until.time_since_epoch())
-      return;
-    all = {std::min(all.from, each.from), std::max(all.until, each.until)};
-  }
-  if (all.from > all.until || all.from >= schedule.limits.virtual_time) return;
-  const Duration length = std::clamp(all.until - all.from, kWindowMin, kWindowMax);
+  const std::vector<Span> workloads = workload_spans(schedule);
+  if (workloads.empty() || !misses(nemesis, workloads)) return;
+  Span all{std::ranges::min(workloads, {}, &Span::from).from,
+           std::ranges::max(workloads, {}, &Span::until).until};
+  if (all.length() > kWindowMax) all = std::ranges::max(workloads, {}, &Span::length);
+  if (all.from >= schedule.limits.virtual_time) return;
+  const Duration length = std::clamp(all.length(), kWindowMin, kWindowMax);
+  nemesis.follows_workload = true;
   nemesis.from = MonotonicTime(all.from);
   nemesis.until = MonotonicTime(std::min(all.from + length, schedule.limits.virtual_time));
 
   const Duration usual = Nemesis{}.until - Nemesis{}.from;
+  if (length >= usual) return;
   const auto scaled = [&](Duration gap) { return gap * (length / 1ms) / (usual / 1ms); };
   for (NemesisFault& fault : nemesis.faults) {
-    if (length < usual && !fault.has_own_every)
-      fault.every = {scaled(fault.every.min), scaled(fault.every.max)};
+    if (!fault.has_own_every) fault.every = {scaled(fault.every.min), scaled(fault.every.max)};
+    // A fault that outlasted the workload would leave no operation to succeed.
+    if (fault.lasts && !fault.has_own_length)
+      fault.lasts = {std::min(fault.lasts->min, std::max(length / 8, kShortestStrike)),
+                     std::min(fault.lasts->max, length / 2)};
   }
 }
 

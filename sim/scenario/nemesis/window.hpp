@@ -5,9 +5,9 @@
 
 namespace rejoin::sim {
 
-// If no fault could begin while a workload runs, moves the window to the span of the workloads. A
-// shorter window also gets proportionally shorter default gaps between faults. Does nothing if a
-// workload waits for an event whose time cannot be estimated.
+// If the faults would miss the workloads, moves the window to their span. In a shorter window, the
+// default gaps and lengths of faults are shorter too. Does nothing if a workload waits for an event
+// whose time cannot be estimated.
 void fit_window_to_workload(Nemesis& nemesis, const Schedule& schedule);
 
 }  // namespace rejoin::sim

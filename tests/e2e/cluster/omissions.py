@@ -132,6 +132,11 @@ class Verdicts(Commands):
     def test_a_search_that_asks_for_no_outage_needs_none(self):
         self.assertEqual(self.search(TWO_COPIES, "--set", "nemesis.preset=mild")["verdict"], "pass")
 
+    def test_a_file_may_accept_that_its_outage_never_comes(self):
+        file = QUIET.replace("}]", "}, { when: { halted: node-1 }, crash: node-2, may-miss: true }]")
+        self.assertEqual(self.search(file)["verdict_code"], "no-outages")
+        self.assertEqual(self.search(file + "expect: { vacuous: [crash] }\n")["verdict"], "pass")
+
     def test_an_enumeration_that_checks_nothing_is_vacuous(self):
         done = self.command("enumerate", UNCHECKED, "--from", "1s", "--until", "1050ms", "--format", "json")
         self.assertEqual((done.returncode, json.loads(done.stdout)["verdict"]), (1, "vacuous"))
@@ -149,6 +154,9 @@ class Window(Commands):
         for first, last, timeline in (
             (0, 4, f"{{ {LOAD} }}"),
             (0, 11, "{ workload: { keys: a, for: 11s, think: 1s } }"),
+            (0, 16, "{ workload: { keys: a, for: 16s, think: 1s } }"),
+            (59, 63, f"{{ at: 59s, {LOAD} }}"),
+            (620, 624, f"{{ workload: {{ keys: a, for: 1s, think: 1s }} }}, {{ at: 620s, {LOAD} }}"),
             (70, 74, f"{{ write: a }}, {{ at: 70s, {LOAD} }}"),
             (2, 6, f"{{ when: {{ leader: any }} }}, {{ after: 2s, {LOAD} }}"),
             (0, 8, f"{{ {LOAD} }}, {{ {LOAD} }}"),

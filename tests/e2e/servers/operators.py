@@ -44,6 +44,7 @@ class Searches(Deployed):
         self.assertRegex(said, "^FAIL .* operator step .*shrunk.yaml")
         for earlier in (["crash: node-1, for: 1s"], ["crash: node-1", "after: 1s, restart: node-1"],
                         ["stop: node-1", "after: 1s, restart: node-1"], ["loss: 50%, for: 1s"],
+                        ["signal: node-1", "after: 1s, restart: node-1"],
                         ["isolate: node-1", "heal: true"], ["signal: { target: node-1, signal: CONT }"]):
             scenario = one() + steps("after: 1s, wait: true", *earlier, "at: 5s, run: 'false'")
             self.assertRegex(self.search(scenario, 1, "--no-shrink"), "^FAIL .* 2 of 2 seeds failed", earlier)
@@ -57,6 +58,16 @@ class Searches(Deployed):
             self.assertIn("operator step", self.search(scenario, 0, seeds="1..6"), fault)
         unready = one("ready: ':80', listens-within: 1h") + "limits: { await-system: false }\n"
         self.assertIn("operator step", self.search(unready + steps(command), 0, seeds="1..6"))
+
+    def test_a_shrunk_command_keeps_what_it_needs_and_passes_after_the_fix(self):
+        for bug, faults in ("rm -f /data/row", ["after: 1s, restart: node-1"]), ("sleep 2; rm -f /data/row", []):
+            self.files = {"script.sh": bug + "; exec sleep 999"}
+            path = self.file(SCRIPT + steps("label: put, at: 1s, run: \"sh -c 'echo 1 > /data/row; sync'\"", *faults,
+                                            "label: get, at: 5s, run: cat /data/row"))
+            search = "fuzz", path, "--runs", 1, "--save-dir", path.parent / "results"
+            self.assertIn("operator step get", rejoin(*search).stdout)
+            path.with_name("script.sh").write_text("exec sleep 999")
+            self.assertRegex(rejoin(*search).stdout, "(?s)^PASS .*no longer fails")
 
     def test_a_step_has_to_complete_in_some_seed(self):
         self.assertIn('no seed completed step "it"',

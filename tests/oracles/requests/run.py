@@ -67,16 +67,17 @@ check: [acknowledged-writes-survive]
 """
 
 
-def replay(rejoin, line):
-    """Returns the faults that the seed's schedule has, and that its trace confirms."""
+def replay(rejoin, line, effective):
+    """Returns the faults that the seed's schedule has, and that its trace confirms. Counts those with an effect."""
     rejoin("run", "case.yaml", "--seed", line["seed"], "--out", "schedule=seed.yaml")
     trace = rejoin("run", "seed.yaml", "--trace", "FaultInjected", "--out", "json=run.json").stdout
     run = json.loads(rejoin.read("run.json"))
     assert run["digest"] == line["digest"], f"seed {line['seed']} has another digest"
     verdict = run["verdict"].replace("unbounded", "fail")
     assert verdict == line["verdict"], f"seed {line['seed']}: run says {verdict}, and fuzz {line['verdict']}"
-    drawn = re.findall(r"label: nemesis-([a-z-]+?)-(?:epoch-)?\d+[,\n]", rejoin.read("seed.yaml"))
-    return set(drawn) & set(re.findall(r'FaultInjected\{fault: "([a-z-]+)"', trace))
+    steps = dict(re.findall(r"label: (nemesis-([a-z-]+?)-(?:epoch-)?\d+)[,\n]", rejoin.read("seed.yaml")))
+    effective.update({steps[each["label"]] for each in run["faults"] if each["label"] in steps and each["did"]})
+    return set(steps.values()) & set(re.findall(r'FaultInjected\{fault: "([a-z-]+)"', trace))
 
 
 def omitted_in(text):
@@ -93,31 +94,33 @@ def check(rejoin, asked, seeds, totals):
         return
     report = json.loads(rejoin.read("fuzz.json"))
     lines = [json.loads(line) for line in rejoin.read("seeds.jsonl").splitlines()]
-    seen = collections.Counter(fault for line in lines for fault in replay(rejoin, line))
+    effective = collections.Counter()
+    seen = collections.Counter(fault for line in lines for fault in replay(rejoin, line, effective))
     requests = {each["name"]: each for each in report["scope"]["requests"] if each["kind"] == "fault"}
     assert asked <= requests.keys(), f"no account of {asked - requests.keys()}"
     for name, request in requests.items():
         reasons = {code: reason["runs"] for code, reason in request["not_exercised"].items()}
         assert request["exercised"] + sum(reasons.values()) == len(lines), request
+        assert request["exercised"] <= effective[name], f"{effective[name]} replays show an effect of {request}"
         injected = request["exercised"] + sum(reasons.get(code, 0) for code in ("no-effect", "no-target", "unfinished"))
         assert injected == seen[name], f"{seen[name]} traces have {request}"
 
     absent = asked - seen.keys()
     assert absent <= omitted_in(rejoin.read("full.txt")), f"the full report lacks some of {absent}"
     if report["verdict"] == "pass":
-        named = omitted_in(done.stdout)
-        assert absent - FOREIGN <= named or "more" in named, f"the first screen lacks {absent - named}"
+        unnamed = absent - FOREIGN - omitted_in(done.stdout)
+        counted = sum(map(int, re.findall(r"and\s+(\d+)\s+more,", done.stdout)))
+        assert len(unnamed) <= counted, f"the first screen lacks {unnamed}"
     assert not omitted_in(rejoin("validate", "case.yaml").stdout) & seen.keys(), "validate ruled out a fault wrongly"
 
     verdicts = {line["verdict"] for line in lines}
     if verdicts & {"fail", "unknown"}:
         allowed = {"fail" if "fail" in verdicts else "unknown"}
-    elif verdicts == {"vacuous"} or not seen or (asked & OUTAGES and not seen.keys() & OUTAGES):
+    elif verdicts == {"vacuous"} or not seen or (asked & OUTAGES and not effective.keys() & OUTAGES):
         allowed = {"vacuous"}
     else:
-        # The trace shows that a fault was injected, but not whether it met a target or a message.
-        is_idle = not any(requests[name]["exercised"] for name in asked & OUTAGES or asked)
-        allowed = {"pass", "vacuous"} if is_idle or 0 in report["served"].values() else {"pass"}
+        # A fault without any effect may also have had no target, and then it was not injected at all.
+        allowed = {"pass", "vacuous"} if not effective or 0 in report["served"].values() else {"pass"}
     assert report["verdict"] in allowed, f"the search is {report['verdict']}, and not {allowed}"
     assert done.returncode == (report["verdict"] != "pass")
     totals.update({report["verdict"]: 1, "schedules": len(lines), "absent faults": len(absent)})
