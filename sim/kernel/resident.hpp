@@ -37,7 +37,8 @@ class Resident {
   [[nodiscard]] virtual Operable* operable() { return nullptr; }
   // Whether it would refuse requests because its server is not ready yet.
   [[nodiscard]] virtual bool is_starting() const { return false; }
-  // Whether its server is not ready, or an operator keeps one of its processes from working.
+  // Whether it has a condition for readiness that is not met, or an operator keeps one of its
+  // processes from working.
   [[nodiscard]] virtual bool is_out_of_service() const { return is_starting(); }
   // How long a crash may wait for a system call. 0 while another crash waits.
   [[nodiscard]] virtual Duration crash_window() const { return {}; }

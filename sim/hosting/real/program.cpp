@@ -68,7 +68,6 @@ class ProgramNode final : public GuestNode {
   [[nodiscard]] bool is_starting() const override { return !is_ready(); }
   [[nodiscard]] bool is_out_of_service() const override {
     if (has_programs()) return !is_ready() || supervisor_.is_interfered_with();
-    // The launch follows at once, and a program with nothing to wait for is then ready.
     return requests_.ready_port != 0 || requests_.probe ||
            !options().deployment.first_start.empty();
   }

@@ -27,6 +27,7 @@ void CommandWatch::on_injected(const Step& step, const std::string& /*says*/,
     if (traits.is_rolling || !in_force_.empty() || has_unready_node()) disturb_running();
     return;
   }
+  has_had_fault_ = true;
   // A crash that waits for an event disturbs nothing until it happens.
   if (traits.heals || traits.only_notifies || traits.stops_later) return;
   disturb_running();
@@ -45,7 +46,9 @@ bool CommandWatch::has_unready_node() const {
     if (kernel_.is_spare(host)) continue;
     if (!kernel_.is_up(host)) return true;
     const Resident* const machine = kernel_.resident(host);
-    if (machine != nullptr && machine->is_out_of_service()) return true;
+    if (machine == nullptr) continue;
+    // Without a condition for readiness, nothing waits for the first launch, so it excuses nothing.
+    if (machine->is_out_of_service() || (has_had_fault_ && machine->is_starting())) return true;
   }
   return false;
 }

@@ -30,6 +30,7 @@ class CommandWatch final : public RunObserver {
 
   const Schedule& schedule_;
   Kernel& kernel_;
+  bool has_had_fault_ = false;
   // These hold the labels of steps.
   std::set<std::string> in_force_;
   std::set<std::string> running_;
