@@ -57,4 +57,25 @@ struct ContextRequested {
   REJOIN_FIELDS(change)
 };
 
+// A replica of a partition has learned this commit index from its leader, and will consider itself
+// caught up when it has applied it. The message may have been delayed for any time.
+struct CatchUpTargetSet {
+  GroupId group;
+  LogIndex index;
+  REJOIN_FIELDS(group, index)
+};
+
+// The server's election timeout has expired, and it asks whether it could win.
+struct PreVoteStarted {
+  GroupId group;
+  REJOIN_FIELDS(group)
+};
+
+// A coordinator has dropped a try of a write, because the client's deadline had passed.
+struct RequestExpired {
+  RequestId request;
+  Duration overdue{};  // by the coordinator's wall clock
+  REJOIN_FIELDS(request, overdue)
+};
+
 }  // namespace rejoin::fact

@@ -84,7 +84,10 @@ constexpr std::array<std::string_view, std::variant_size_v<Fact>> kFactNames = {
     "HybridClockSet",
     "EvictionProposed",
     "Waiting",
-    "ContextRequested"};
+    "ContextRequested",
+    "CatchUpTargetSet",
+    "PreVoteStarted",
+    "RequestExpired"};
 static_assert(!kFactNames.back().empty());
 
 // Whole, where a Describer shows the beginning of a text: it says whom a fault hit, and half a list

@@ -516,7 +516,7 @@ using Fact = std::variant<
     fact::RecordRemoved, fact::Asserted, fact::InSyncChanged, fact::StateReached, fact::LeaseHeld,
     fact::HintsRecovered, fact::FullCopyBegun, fact::PassScheduled, fact::DiskHarmed,
     fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed, fact::Waiting,
-    fact::ContextRequested>;
+    fact::ContextRequested, fact::CatchUpTargetSet, fact::PreVoteStarted, fact::RequestExpired>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>
@@ -548,7 +548,8 @@ template <class... T>
 inline constexpr FactSet kAuditFacts =
     fact_set<fact::StateReached, fact::LeaseHeld, fact::HintsRecovered, fact::PassScheduled,
              fact::DiskHarmed, fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed,
-             fact::Waiting, fact::ContextRequested>();
+             fact::Waiting, fact::ContextRequested, fact::CatchUpTargetSet, fact::PreVoteStarted,
+             fact::RequestExpired>();
 
 // Who published: a node, or a client (then `node` is none).
 struct FactSource {

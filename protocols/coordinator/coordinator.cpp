@@ -54,6 +54,7 @@ void Coordinator::Impl::handle(Address from, const ClientRequest& message) {
     if (changes_key(message.operation) && message.expires != WallTime{} &&
         message.expires < env.wall_now()) {
       bus.give_reason(fact::Waiting::For::expiry, message.id);
+      bus.publish(fact::RequestExpired{message.id, env.wall_now() - message.expires});
       if (fresh) requests.erase(at);
       return;
     }

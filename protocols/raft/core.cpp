@@ -201,6 +201,7 @@ void Output::clear() {
   permits_wanted.clear();
   turns_wanted.clear();
   probes = {};
+  catch_up_target = {};
   rewrite_log = false;
   caught_up = false;
   missed = 0;

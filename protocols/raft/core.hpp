@@ -81,11 +81,13 @@ struct Output {
   std::vector<NodeId> permits_wanted;  // see Core::on_permit
   std::vector<NodeId> turns_wanted;    // see Core::on_turn
   ProbeSet probes;
+  LogIndex catch_up_target;  // see fact::CatchUpTargetSet
 
   [[nodiscard]] bool has_only_messages() const {
     return facts.empty() && !restore && committed.empty() && records.empty() && saves.empty() &&
            !rewrite_log && !caught_up && !fell_behind && !confirmed && readable.empty() &&
-           permits_wanted.empty() && turns_wanted.empty() && probes.bits == 0;
+           permits_wanted.empty() && turns_wanted.empty() && probes.bits == 0 &&
+           catch_up_target.is_none();
   }
   // Keeps the memory: most events ask for one message.
   void clear();

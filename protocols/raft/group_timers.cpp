@@ -45,6 +45,7 @@ void Raft::expire_groups() {
     mark_timer(id, each);
     if (!each.core || each.core->deadline() > env_.now()) continue;
     bus_.gives_reasons() ? time_out_with_reason(*each.core) : each.core->on_timer(env_.now());
+    if (each.core->role() == Role::pre_candidate) bus_.publish(fact::PreVoteStarted{id});
     drain(id, each);
   }
   expired_.clear();

@@ -350,6 +350,7 @@ bool Raft::take_state(GroupId id, Group& group) {
   Output& out = core.output();
   for (const Fact& fact : out.facts) bus_.publish(fact);
   if (out.fell_behind) owner_->on_behind(id);
+  if (!out.catch_up_target.is_none()) bus_.publish(fact::CatchUpTargetSet{id, out.catch_up_target});
   if (out.restore) {
     links_are_stale_ = true;
     if (const auto taken = group.machine->restore(*out.restore); !taken) {

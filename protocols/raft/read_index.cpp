@@ -153,6 +153,7 @@ void Core::note_settled(LogIndex index) {
   // may have been deposed long ago.
   if (!settled_target_ || settled_target_->term != term_) {
     settled_target_ = SettledTarget{.term = term_, .index = index};
+    if (liveness_ != nullptr) output_.catch_up_target = index;
   }
   look_whether_caught_up();
 }

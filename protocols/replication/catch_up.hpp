@@ -30,6 +30,7 @@ class CatchUp {
   // One round trip has brought so many records.
   void count(PartitionId partition, std::uint64_t records);
   // The store has all that was committed when the catch-up began, or else when the process started.
+  // A Raft replica has only what was committed when its leader sent fact::CatchUpTargetSet's index.
   void finish(PartitionId partition);
   // The replica will not catch up, or the node no longer has one.
   void abandon(PartitionId partition,

@@ -195,6 +195,9 @@ void Replicas::report_catch_up(PartitionId partition, const raft::Core& core) {
   }
   // The first election of a new cluster is no repair.
   if (!replica.is_founder && !(core.is_caught_up() && catch_up_.has_finished(partition))) {
+    // A replica that was leaving, and is wanted again, has followed its leader all along.
+    if (core.is_caught_up() && !catch_up_.is_under_way(partition))
+      bus_.publish(fact::CatchUpTargetSet{core.group(), core.commit()});
     const std::optional<raft::Server>& leader = core.leader();
     catch_up_.begin(partition, leader ? leader->node : NodeId{});
   }
