@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/raft_shadow.hpp"
+#include "sim/invariants/world/catch_up_targets.hpp"
 
 namespace rejoin::sim::invariants::no_stale_read_after_repair {
 
@@ -15,11 +17,14 @@ class NoStaleReadAfterRepair final : public Invariant {
       : Invariant(
             fact_set<fact::RepairStarted, fact::RepairCompleted, fact::GateOpened, fact::GateClosed,
                      fact::OperationReturned, fact::ProcessStarted, fact::ProcessCrashed,
-                     fact::ProcessHalted, fact::DiskWiped, fact::MapApplied>()) {}
+                     fact::ProcessHalted, fact::DiskWiped, fact::MapApplied>() |
+            CatchUpTargets::kInterests) {}
 
   void after(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
-    if (const auto* started = std::get_if<fact::RepairStarted>(&event.fact)) {
+    if (CatchUpTargets::kInterests.contains(event.fact.index())) {
+      targets_.absorb(event.at, node, event.fact);
+    } else if (const auto* started = std::get_if<fact::RepairStarted>(&event.fact)) {
       started_[node][started->partition] = event.at;
     } else if (const auto* repaired = std::get_if<fact::RepairCompleted>(&event.fact)) {
       const MonotonicTime since = start_of_repair(event, repaired->partition);
@@ -31,6 +36,7 @@ class NoStaleReadAfterRepair final : public Invariant {
       const ShadowNode& shadow = world.node(node);
       const MonotonicTime since = std::max({opened->since, shadow.started, shadow.member_since});
       if (opened->claims_repaired) claim(node, opened->partition, {event.at, since, true});
+      targets_.forget(node, group_of_partition(opened->partition));
     } else if (const auto* closed = std::get_if<fact::GateClosed>(&event.fact)) {
       fenced_[{node, closed->partition}] = kForever;
     } else if (const auto* applied = std::get_if<fact::MapApplied>(&event.fact)) {
@@ -43,6 +49,7 @@ class NoStaleReadAfterRepair final : public Invariant {
     } else {
       claims_.erase(node);  // a claim is made by one life of the node
       started_.erase(node);
+      targets_.forget(node);
       stopped_[node] = event.at;
     }
   }
@@ -56,6 +63,7 @@ class NoStaleReadAfterRepair final : public Invariant {
     MonotonicTime at{};
     MonotonicTime since{};
     bool by_gate = false;
+    bool is_dated_by_leader = false;
   };
 
   // When it was seen to begin, whatever the node says. One that nobody saw begins as it ends.
@@ -68,7 +76,10 @@ class NoStaleReadAfterRepair final : public Invariant {
     return started;
   }
 
-  void claim(NodeId node, PartitionId partition, const Claim& claim) {
+  void claim(NodeId node, PartitionId partition, Claim claim) {
+    const MonotonicTime outdated = targets_.outdated_at(node, group_of_partition(partition));
+    claim.is_dated_by_leader = outdated < claim.since;
+    claim.since = std::min(claim.since, outdated);
     claims_[node][partition].push_back(claim);
   }
 
@@ -118,13 +129,16 @@ class NoStaleReadAfterRepair final : public Invariant {
     if (missed == nullptr || !is_new(node, read.key)) return;
     Evidence evidence;
     evidence.add_observed(read, world);
-    const std::string what = made->by_gate
-                                 ? "opens " + to_name(partition) +
-                                       " without a repair, and so claims that it was up to date "
-                                       "when it became a member at " +
-                                       to_seconds_text(made->since)
-                                 : "reports the repair of " + to_name(partition) + ", started at " +
-                                       to_seconds_text(made->since) + ", complete";
+    const std::string what =
+        made->is_dated_by_leader
+            ? "reports that " + to_name(partition) + " has the state that its leader had until " +
+                  to_seconds_text(made->since)
+        : made->by_gate ? "opens " + to_name(partition) +
+                              " without a repair, and so claims that it was up to date "
+                              "when it became a member at " +
+                              to_seconds_text(made->since)
+                        : "reports the repair of " + to_name(partition) + ", started at " +
+                              to_seconds_text(made->since) + ", complete";
     evidence.add(*missed).add(made->at, to_name(node), what).add(read);
     std::string says = to_name(node);
     says += made->by_gate ? " served " + to_name(partition) + " as if repaired since "
@@ -150,6 +164,7 @@ class NoStaleReadAfterRepair final : public Invariant {
   std::map<NodeId, std::map<PartitionId, std::vector<Claim>>> claims_;
   std::map<NodeId, std::map<PartitionId, MonotonicTime>> started_;  // repairs under way
   std::map<NodeId, MonotonicTime> stopped_;
+  CatchUpTargets targets_;
   std::map<std::pair<NodeId, PartitionId>, MonotonicTime> fenced_;  // until when
 };
 
@@ -162,7 +177,8 @@ class NoStaleReadAfterRepair final : public Invariant {
     "be at least as fresh as the start of that repair. If the node lifted its read fence without a "
     "repair, the data must be as fresh as the latest of three times: the start of the process, the "
     "node's admission to the cluster, and the time that the node reports. A report remains in "
-    "force until the process ends or the node stops owning the partition.",
+    "force until the process ends or the node stops owning the partition. A Raft follower need "
+    "only be as fresh as the commit index that its leader sent it, which may have been delayed.",
     {.example = "versions: hlc\n"
                 "sync: rejoin-sync\n"
                 "timeline:\n"

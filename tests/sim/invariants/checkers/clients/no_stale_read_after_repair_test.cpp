@@ -40,6 +40,34 @@ TEST_CASE("no-stale-read-after-repair accepts what was written after the repair 
   CHECK(story.judged(kName) == 1);
 }
 
+TEST_CASE("no-stale-read-after-repair dates a Raft catch-up by the index that the leader sent") {
+  const GroupId group = kClusterGroup.next();
+  const auto caught_up_to = [group](std::uint64_t target) {
+    Story story({kName}, {.partitions = 1});
+    story.cluster();
+    for (const std::uint64_t n : {1U, 2U, 3U}) {
+      story.tell(1, fact::Committed{group, Term(2), LogIndex(n), {{NodeId(1), Incarnation(1)}}});
+      story.write(request(1, n), "k");
+    }
+    story.tell(3, fact::CatchUpTargetSet{group, LogIndex(target)});
+    repair(story, "k", 5s, 6s).tell(3, fact::GateOpened{PartitionId(0), true, MonotonicTime(5s)});
+    return story;
+  };
+  const auto accepts_second_write = [](Story& story) {
+    return story.direct_read(request(2, 1), "k", 3, {request(1, 2)}).violations().empty();
+  };
+  Story delayed = caught_up_to(2);
+  CHECK(accepts_second_write(delayed));
+  delayed.direct_read(request(2, 2), "k", 3, {request(1, 1)});
+  CHECK(delayed.violations().size() == 1);
+
+  Story short_of_target = caught_up_to(3);
+  CHECK_FALSE(accepts_second_write(short_of_target));
+
+  Story without_new_target = caught_up_to(2);
+  CHECK_FALSE(accepts_second_write(repair(without_new_target, "k", 7s, 8s)));
+}
+
 TEST_CASE("no-stale-read-after-repair rejects a version from before the repair") {
   Story story({kName});
   story.cluster().at(10s).write(request(1, 1), "k").at(11s).write(request(1, 2), "k");
