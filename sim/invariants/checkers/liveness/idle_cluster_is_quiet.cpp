@@ -16,11 +16,11 @@ namespace {
 class IdleClusterIsQuiet final : public Invariant {
  public:
   explicit IdleClusterIsQuiet(const Params& params)
-      : Invariant(
-            fact_set<fact::OperationInvoked, fact::OperationAbandoned, fact::RecordWritten,
-                     fact::RepairCompleted, fact::FullCopyBegun, fact::SnapshotInstalled,
-                     fact::BecameLeader, fact::BecamePrimary, fact::MemberRemoved, fact::MapApplied,
-                     fact::InSyncChanged, fact::HealthChanged, fact::HealthChecked>()),
+      : Invariant(fact_set<fact::OperationInvoked, fact::OperationAbandoned, fact::RecordWritten,
+                           fact::RepairCompleted, fact::FullCopyBegun, fact::SnapshotInstalled,
+                           fact::BecameLeader, fact::BecamePrimary, fact::MemberRemoved,
+                           fact::MapApplied, fact::InSyncChanged, fact::HealthChanged,
+                           fact::HealthChecked, fact::VoteGranted, fact::PreVoteStarted>()),
         after_(params.get<Duration>("after")),
         watch_(params.get<Duration>("for")) {}
 
@@ -29,7 +29,7 @@ class IdleClusterIsQuiet final : public Invariant {
     if (is_work(event, world)) worked_ = event.at;
     const std::optional<MonotonicTime> since = idle_since();
     if (!since || event.at - *since < rest()) return;
-    const auto [code, did] = unrest(event.fact, world);
+    const auto [code, did] = unrest(event, world);
     if (code == nullptr) return;
     count_judgement();
     fail({event.at, event.event}, code, to_name(event.source.node), did);
@@ -95,7 +95,29 @@ class IdleClusterIsQuiet final : public Invariant {
     return is_any<fact::OperationAbandoned>(event.fact);
   }
 
-  static std::pair<const char*, std::string> unrest(const Fact& what, const World& world) {
+  // A group that has lost its majority rightly campaigns for ever.
+  [[nodiscard]] bool can_elect(GroupId group) const {
+    return group == kClusterGroup ||
+           aftermath().machines->time_to_lead(partition_with(group)).has_value();
+  }
+
+  [[nodiscard]] static PartitionId partition_with(GroupId group) {
+    return PartitionId(group.value - group_of_partition(PartitionId(0)).value);
+  }
+
+  // A pre-vote changes nothing while there is a leader (Raft dissertation, 9.6).
+  [[nodiscard]] bool starts_election(const FactEvent& event, const World& world) const {
+    if (const auto* vote = std::get_if<fact::VoteGranted>(&event.fact))
+      return vote->candidate == event.source.node && can_elect(vote->group);
+    const auto* const asked = std::get_if<fact::PreVoteStarted>(&event.fact);
+    if (asked == nullptr || !can_elect(asked->group)) return false;
+    return asked->group == kClusterGroup ? world.leader().is_none()
+                                         : !world.is_led(partition_with(asked->group));
+  }
+
+  [[nodiscard]] std::pair<const char*, std::string> unrest(const FactEvent& event,
+                                                           const World& world) const {
+    const Fact& what = event.fact;
     if (const auto* repaired = std::get_if<fact::RepairCompleted>(&what)) {
       if (repaired->claims) return {"copy", "repaired " + to_name(repaired->partition) + " again"};
     } else if (const auto* written = std::get_if<fact::RecordWritten>(&what)) {
@@ -114,6 +136,8 @@ class IdleClusterIsQuiet final : public Invariant {
       return {"copy", "installed a snapshot"};
     } else if (is_any<fact::BecameLeader, fact::BecamePrimary>(what)) {
       return {"election", "became a leader"};
+    } else if (starts_election(event, world)) {
+      return {"election", "started an election"};
     }
     return {};
   }
@@ -149,7 +173,9 @@ class IdleClusterIsQuiet final : public Invariant {
     "started, stopped or been found dead, no client has used it, and no repair has brought a node "
     "anything new. The "
     "recovery phase then continues for `for`. Periodic passes and the eviction of a dead node are "
-    "allowed, but no node may store the same value again.",
+    "allowed, but no node may store the same value again. An election counts even if nobody wins "
+    "it, "
+    "unless its group has lost its majority. A pre-vote counts while its group has no leader.",
     {.example = "timeline:\n"
                 "  - { write: key-1 }\n"
                 "  - { crash: node-3, for: 30s }\n"
