@@ -285,6 +285,7 @@ void RepairQueue::end_round(Repair& repair) {
   fail(repair.question.partition,
        repair.any_unrepaired    ? "no source but unrepaired ones; the next try accepts them"
        : repair.any_incomplete  ? "too few sources have a complete copy, and another one was silent"
+       : !repair.copied.empty() ? "too few sources answered"
        : repair.refused.empty() ? "no source answered"
                                 : "no source is able to answer");
 }

@@ -80,8 +80,8 @@ class Durability {
   [[nodiscard]] std::vector<WriteFate> fates_of(const World& world, const KeyHistory& history,
                                                 bool is_over) const;
   [[nodiscard]] WriteTally tally(const World& world, bool is_over) const;
-  // Whether the partition has a running primary, or else at least half of its owners run, and
-  // enough of them for a read.
+  // Whether the partition has a running primary, or else at least half of its owners run without
+  // a closed read fence, and enough of them for a read.
   [[nodiscard]] bool is_served(const World& world, PartitionId partition) const;
   // The nodes that have a copy of the write, and may return with it.
   [[nodiscard]] std::vector<NodeId> holders_of(const World& world, const Operation& write) const;

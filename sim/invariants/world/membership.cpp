@@ -97,6 +97,7 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
     lead(node, false);
     node.applied = LogIndex();
     node.repairing.clear();
+    node.fenced.clear();
     std::erase_if(led_, [&node](const auto& each) { return each.second.node == node.node; });
   } else if (const auto* primary = std::get_if<fact::BecamePrimary>(&fact)) {
     auto& known = primaries_[primary->partition];
@@ -140,6 +141,10 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
     node.repairing.erase(completed->partition);
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     node.repairing.erase(failed->partition);
+  } else if (const auto* closed = std::get_if<fact::GateClosed>(&fact)) {
+    node.fenced.insert(closed->partition);
+  } else if (const auto* opened = std::get_if<fact::GateOpened>(&fact)) {
+    node.fenced.erase(opened->partition);
   }
 }
 

@@ -114,6 +114,7 @@ struct ShadowNode {
   // Rolled back by the last crash. Of these a prefix may have reached the disk all the same; the
   // node says how far when it has read its disk (StoreRecovered).
   std::vector<Change> torn;
+  std::set<PartitionId> fenced{};  // This process rejects reads of these partitions.
 
   [[nodiscard]] NodeState state() const;
   // Those that it has of the partition, `erased` ones too, in order of their keys.

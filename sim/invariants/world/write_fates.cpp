@@ -46,12 +46,12 @@ std::vector<const Operation*> Durability::unmerged_updates(const World& world,
 bool Durability::is_served(const World& world, PartitionId partition) const {
   if (world.has_primaries()) return world.is_led(partition);
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
-  const auto serves = [&world](NodeId id) {
+  const auto serves = [&world, partition](NodeId id) {
     const ShadowNode& node = world.node(id);
     // The cluster lists a node with an empty disk under its old identity until it admits it again.
     const bool awaits_admission = world.system().reports_members && node.applied == LogIndex() &&
                                   world.ledger().lost_data_since(id, node.member_since);
-    return node.up && node.member && !awaits_admission;
+    return node.up && node.member && !awaits_admission && !node.fenced.contains(partition);
   };
   const auto running = static_cast<std::size_t>(std::ranges::count_if(owners, serves));
   return running >= read_quorum_ && 2 * running >= owners.size();
