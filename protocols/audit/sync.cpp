@@ -76,12 +76,6 @@ void GateKeeper::audit(const ArmedTimers& timers) const {
   }
 }
 
-void HintReplay::note_heard(Address from) {
-  for (const auto& [node, member] : context_.cluster.state().members) {
-    if (member.address == from) last_heard_[node] = context_.env.now();
-  }
-}
-
 void HintReplay::audit(const ArmedTimers& timers) const {
   NodeBus& bus = context_.bus;
   const MonotonicTime now = context_.env.now();

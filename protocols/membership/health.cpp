@@ -61,13 +61,16 @@ void Membership::begin_cycle() {
 
 void Membership::check_next() {
   checking_.clear();
+  HealthCheck message{.number = check_number_};
+  if (absences_ != nullptr && !options_.every_member_checks)
+    message.absent = absences_->report(cluster_.state(), env_.now());
   for (; position_ < to_check_.size() && (checking_.empty() || options_.concurrent_checks);
        ++position_) {
     const NodeId node = to_check_.begin()[static_cast<std::ptrdiff_t>(position_)].first;
     const Member* member = cluster_.state().find(node);
     if (node == self_ || member == nullptr) continue;
     checking_.push_back(node);
-    const ByteView check = env_.frame_of(HealthCheck{.number = check_number_});
+    const ByteView check = env_.frame_of(message);
     env_.send(member->address, transport_for(check.size()), check,
               {.kind = HealthCheck::kind,
                .purpose = Purpose::membership,
@@ -76,6 +79,11 @@ void Membership::check_next() {
   }
   if (!checking_.empty()) return env_.arm(membership::kCheckTimer, env_.now() + options_.timeout);
   if (cycle_due_) begin_cycle();
+}
+
+void Membership::on_check_unanswered(NodeId node) {
+  if (absences_ != nullptr) absences_->begin(node, env_.now());
+  review_health(node, false);
 }
 
 void Membership::review_health(NodeId node, bool healthy) {
@@ -114,10 +122,12 @@ Membership::Watched& Membership::watched(NodeId node) {
 
 // Its process is dead, and its machine says so at once.
 void Membership::on_check_refused(Address by) {
-  if (const auto node = checked_at(by)) review_health(*node, false);
+  if (const auto node = checked_at(by)) on_check_unanswered(*node);
 }
 
 bool Membership::on_health_reply(Address from, const HealthReply& reply) {
+  // A node that answers late, or is not ready, is not away.
+  if (absences_ != nullptr) absences_->end(reply.node, env_.now());
   if (reply.number != check_number_) return true;
   const NodeId node = checked_at(from).value_or(reply.node);
   const Member* member = cluster_.state().find(node);
@@ -131,6 +141,8 @@ bool Membership::on_health_reply(Address from, const HealthReply& reply) {
 // ---- Every node ----------------------------------------------------------------------------
 
 bool Membership::on_health_check(Address from, const HealthCheck& check) {
+  if (absences_ != nullptr && !checks())
+    absences_->adopt(check.absent, cluster_.state(), env_.now());
   std::string reason = why_not_ready();
   const bool ready = reason.empty();
   if (published_ready_ != ready) {

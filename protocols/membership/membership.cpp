@@ -82,7 +82,7 @@ void Membership::on_timer(TimerId timer) {
     if (protocol_ != nullptr) protocol_->on_timer(timer);
   } else {
     CHECK_THAT(timer == membership::kCheckTimer);
-    for (const NodeId node : std::vector(checking_)) review_health(node, false);
+    for (const NodeId node : std::vector(checking_)) on_check_unanswered(node);
   }
 }
 
@@ -186,6 +186,12 @@ void Membership::on_cluster_changed(const local::ClusterChanged& changed) {
     seen_at_.erase(node);
     set_down(node, false);
     if (protocol_ != nullptr) protocol_->forget(node);
+  }
+  if (absences_ != nullptr) {
+    for (const NodeId node : changed.removed) {
+      if (cluster_.state().find(node) == nullptr) absences_->begin(node, env_.now());
+    }
+    for (const NodeId node : changed.joined) absences_->end(node, env_.now());
   }
   for (const NodeId node : changed.updated) seen_at_.erase(node);
   // A snapshot may be the one that this disk held at start: it says nothing about now.

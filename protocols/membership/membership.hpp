@@ -34,6 +34,7 @@
 #include <vector>
 
 #include "model/options.hpp"
+#include "protocols/membership/absences.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/membership/identity.hpp"
@@ -64,6 +65,8 @@ class Membership final : public Component {
   void resolve_seeds_with(std::function<std::vector<Address>()> resolve) {
     resolve_seeds_ = std::move(resolve);
   }
+  // `absences` may be null. Otherwise it must be valid whenever this component handles an event.
+  void record_absences_in(Absences* absences) { absences_ = absences; }
   // None before it has one.
   [[nodiscard]] const std::optional<Identity>& identity() const { return identity_; }
   // It knew itself a member at its last contact with the cluster.
@@ -143,6 +146,7 @@ class Membership final : public Component {
   void on_cycle_timer();
   void begin_cycle();
   void check_next();
+  void on_check_unanswered(NodeId node);
   void review_health(NodeId node, bool healthy);
   // The member at that address, if its check is unanswered.
   [[nodiscard]] std::optional<NodeId> checked_at(Address address) const;
@@ -212,6 +216,7 @@ class Membership final : public Component {
   const DetectorSpec& detector_;
   std::unique_ptr<DetectorProtocol> protocol_;  // while this process is a member
   std::map<NodeId, Verdict> down_since_;
+  Absences* absences_ = nullptr;
 
   std::optional<bool> published_ready_;
 };

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <type_traits>
+#include <vector>
 
 #include "model/fields.hpp"
 #include "model/ids.hpp"
@@ -84,8 +86,14 @@ struct JoinReply {
 
 struct HealthCheck {
   static constexpr MessageKind kind{Channel::membership, 3};
-  std::uint64_t number = 0;  // of the term's cycle of checks
-  REJOIN_FIELDS(number)
+  std::uint64_t number = 0;      // of the term's cycle of checks
+  std::vector<NodeId> absent{};  // for the whole hint window; see absences.hpp
+
+  template <class Archive, class Self>
+  REJOIN_INLINE static void fields(Archive& ar, Self& self) {
+    ar("number", self.number);
+    if (!std::is_const_v<Self> || !self.absent.empty()) ar("absent", self.absent);
+  }
 };
 
 struct HealthReply {

@@ -41,6 +41,7 @@ void Membership::start_protocol() {
 void Membership::stop_protocol() {
   if (protocol_ == nullptr) return;
   protocol_.reset();
+  if (absences_ != nullptr) absences_->forget();
   forget_down();
 }
 
@@ -50,6 +51,10 @@ void Membership::on_health(NodeId node, fact::Health health, std::uint64_t versi
   bus_.publish(fact::HealthChanged{
       .target = node, .incarnation = member->incarnation, .health = health, .version = version});
   set_down(node, health == fact::Health::down);
+  if (absences_ != nullptr) {
+    health == fact::Health::alive ? absences_->end(node, env_.now())
+                                  : absences_->begin(node, env_.now());
+  }
   // By a timer, because the protocol is on the stack and may be asked to recheck.
   if (leading_ && health == fact::Health::down) env_.arm(membership::kRemoveTimer, env_.now());
 }

@@ -124,6 +124,8 @@ struct Node::Impl {
         decommission({config.node, env, bus, cluster, raft, membership, partitioning,
                       coordination.is_copying, coordination.roles}) {
     membership.resolve_seeds_with(config.resolve_seeds);
+    if (coordination.hints != nullptr)
+      membership.record_absences_in(coordination.hints->absences());
     if (bus.is_audited()) {
       bus.auditor = std::make_unique<NodeAudit>(
           NodeAudit::Parts{config.node, bus, cluster, store, gate, coordination});

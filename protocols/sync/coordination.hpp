@@ -24,6 +24,8 @@ struct ReadRepair {
   bool background = true;        // a read at level one has the others compared, once answered
 };
 
+class Absences;  // protocols/membership/absences.hpp
+
 // Keeps writes for owners that did not take them.
 class HintKeeper {
  public:
@@ -42,6 +44,8 @@ class HintKeeper {
   [[nodiscard]] virtual std::uint64_t durable_sequence() const = 0;
   // A message has come from this address: who is there is not away.
   virtual void heard(Address from) = 0;
+  // The failure detector records outages here. Null if they do not matter.
+  [[nodiscard]] virtual Absences* absences() { return nullptr; }
 };
 
 struct ClientRequest;  // protocols/client/messages.hpp

@@ -51,9 +51,14 @@ std::optional<std::uint64_t> HintReplay::keep(NodeId owner, const Record& record
     line.missing = now;
     line.reachable = false;
   }
-  const bool away_too_long = now - *line.missing >= options_.window;
-  context_.bus.audit(!away_too_long || !last_heard_.contains(owner) ||
-                         now - last_heard_.at(owner) >= options_.window,
+  // The owner may have been back without sending this node anything.
+  if (*line.missing < absences_.returned(owner)) line.missing = now;
+  // The detector may be cut off from an owner that this node still hears.
+  const bool is_silent =
+      !last_heard_.contains(owner) || now - last_heard_.at(owner) >= options_.window;
+  const bool away_too_long =
+      now - *line.missing >= options_.window || (is_silent && absences_.exceeds_window(owner, now));
+  context_.bus.audit(!away_too_long || is_silent,
                      "hints stop only for an owner that has been silent for `window`");
   if (!away_too_long && log_.hints().size() >= options_.cap) make_room();
   if (away_too_long || log_.hints().size() >= options_.cap) {
@@ -124,8 +129,20 @@ std::optional<std::string> HintReplay::hopeless(const Hint& hint) const {
 
 // ---- Who is there --------------------------------------------------------------------------
 
+void HintReplay::note_heard(Address from) {
+  // A node that has never moved has its own number as its address, which saves the search.
+  const Member* const likely = context_.member(NodeId(from.value));
+  if (likely != nullptr && likely->address == from) {
+    last_heard_[likely->node] = context_.env.now();
+    return;
+  }
+  for (const auto& [node, member] : context_.cluster.state().members) {
+    if (member.address == from) last_heard_[node] = context_.env.now();
+  }
+}
+
 void HintReplay::heard(Address from) {
-  if (context_.bus.is_audited()) note_heard(from);
+  if (!is_client(from)) note_heard(from);
   for (auto& [owner, line] : lines_) {
     const Member* const member = context_.member(owner);
     if (member == nullptr || member->address != from) continue;

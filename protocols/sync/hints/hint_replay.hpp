@@ -26,6 +26,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/membership/absences.hpp"
 #include "protocols/node/send_window.hpp"
 #include "protocols/sync/context.hpp"
 #include "protocols/sync/coordination.hpp"
@@ -65,6 +66,7 @@ class HintReplay final : public HintKeeper {
   std::optional<std::uint64_t> keep(NodeId owner, const Record& record) override;
   [[nodiscard]] std::uint64_t durable_sequence() const override { return log_.durable_sequence(); }
   void heard(Address from) override;
+  [[nodiscard]] Absences* absences() override { return &absences_; }
 
   void on_io(const IoDone& done);
   void on_timer();
@@ -139,7 +141,8 @@ class HintReplay final : public HintKeeper {
   HintOptions options_;
   HintLog log_;
   std::map<NodeId, Line> lines_;
-  std::map<NodeId, MonotonicTime> last_heard_;  // only in an audit
+  std::map<NodeId, MonotonicTime> last_heard_;
+  Absences absences_{options_.window};
   NodeId last_served_;
   std::map<std::uint64_t, Sent> in_flight_;
   std::set<std::uint64_t> held_elsewhere_;           // by those who owned the key meanwhile

@@ -94,7 +94,11 @@ std::vector<ParamSpec> params() {
          "key again. Without versions, a late hint replaces newer data. If tombstones are "
          "collected, it can bring deleted keys back. The mechanism therefore guarantees nothing by "
          "itself, although replicas converge after outages shorter than the window if none of this "
-         "happens. (Cassandra: 3 h, 1 MiB/s shared, a round every 10 s; Dynamo, section 4.6.)",
+         "happens. The window starts with the first sign of an outage: an unanswered health check, "
+         "a suspicion, an eviction or a missed write. If only the leader checks health, it tells "
+         "the others when the window has ended, and a leader that is elected before then counts "
+         "from its own first check. (Cassandra: 3 h, 1 MiB/s shared, a round every 10 s; Dynamo, "
+         "section 4.6.)",
      .params = params(),
      .promises = {},
      .refuses = &refuses,
