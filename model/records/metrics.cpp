@@ -204,7 +204,7 @@ const std::vector<MetricSpec>& metric_specs() {
        "daily peaks: it extends the run's load to a day"},
       {"resurrections", number, Scaling::proportional, less,
        "deleted keys that a read returned again", MetricOf::any,
-       "deleted values that a replica holds but no client read"},
+       "deleted values that a replica holds but no client read, or that a lagging follower showed"},
       {"retained_peak_bytes", bytes, Scaling::proportional, less,
        "the most bytes in hints, backlogs and partitions' logs on all running nodes together",
        MetricOf::cost, "the records and tombstones in stores, or nodes that are down"},

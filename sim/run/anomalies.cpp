@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/invariants/deletes.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -20,7 +21,7 @@ void Anomalies::after_fact(MonotonicTime /*at*/, const FactSource& /*source*/, c
   if (!world_.shows_stores()) last_reads_[read.key][server_of(read)] = read;
   if (world_.is_at_non_owner(read)) {
     ++non_owner_reads_;
-  } else if (missed->kind != OperationKind::remove) {
+  } else if (missed->kind != OperationKind::remove || lags_behind_delete(world_, read, *missed)) {
     ++stale_reads_;
   } else {
     resurrected_.insert(read.key);

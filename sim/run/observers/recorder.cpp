@@ -5,6 +5,7 @@
 #include "model/check.hpp"
 #include "model/records/metrics.hpp"
 #include "model/system.hpp"
+#include "sim/invariants/deletes.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/causes/why.hpp"
 #include "sim/run/metrics/figures.hpp"
@@ -418,7 +419,9 @@ void Recorder::on_read(const Operation& read) {
     } else if (read.result == ResultKind::value) {
       ++counts_["stale_reads"];
       if (gone) ++counts_["phantom_reads"];
-      if (gone && resurrected_.insert(read.key).second) ++counts_["resurrections"];
+      if (gone && !lags_behind_delete(world_, read, *missed) &&
+          resurrected_.insert(read.key).second)
+        ++counts_["resurrections"];
     } else {
       ++counts_["missing_reads"];
     }

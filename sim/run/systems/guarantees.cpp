@@ -6,6 +6,7 @@
 #include "model/text/listing.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/replication/replication.hpp"
+#include "sim/invariants/deletes.hpp"
 #include "sim/run/verdict.hpp"
 
 namespace rejoin::sim {
@@ -49,8 +50,6 @@ Damage damage_of(const Episode& episode, const FactTime& until) {
   return damage;
 }
 
-// With version vectors, a delete replaces only what its client has read or written. Such a vector
-// covers a single try of another client's write, and without dots it replaces all values or none.
 bool shows_unread_value(const Operation& read, const Subject& subject, const RunView& run) {
   const World& world = run.world;
   const VersionScheme versions = run.schedule.node.store.versions;
@@ -61,9 +60,7 @@ bool shows_unread_value(const Operation& read, const Subject& subject, const Run
     for (const RequestId id : read.observed) {
       const Operation* const value = world.find_write(id);
       if (value == nullptr || value->kind == OperationKind::remove) continue;
-      const bool is_read = versions == VersionScheme::dvv && world.seen_by(id, remove) &&
-                           value->returned && !value->is_retried;
-      if (is_read || (id.client == remove.client && id.n < remove.n)) return false;
+      if (delete_covers(world, versions, remove, *value)) return false;
     }
   }
   return has_delete && read.result == ResultKind::value && tracks_causality(versions);

@@ -1,5 +1,7 @@
 #include <algorithm>
 
+#include "model/schedule.hpp"
+#include "sim/invariants/deletes.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::no_resurrection {
@@ -20,7 +22,9 @@ class NoResurrection final : public Invariant {
     if (!written->stored || !world.older(written->origin, known->origin)) return;
     if (!is_new(node, written->key)) return;
     // With version vectors, the store rightly keeps a value that the deleter had not read.
-    if (is_audit() && written->actors != 0) return;
+    const bool is_unread = is_audit() && written->actors != 0 &&
+                           !delete_covers(world, aftermath().schedule->node.store.versions,
+                                          known->origin, *world.find_write(written->origin));
     const std::string cause = write_cause_text(*written);
     Evidence evidence;
     evidence.add(*world.find_write(written->origin))
@@ -41,7 +45,8 @@ class NoResurrection final : public Invariant {
                           .write("delete", *world.find_write(known->origin))
                           .write("write", *world.find_write(written->origin))
                           .take(),
-            .subject = {.write = known->origin}});
+            .subject = {.write = known->origin},
+            .excuse = is_unread ? &excuse::kUnreadValue : nullptr});
   }
 
   void after(const FactEvent& event, const World& world) override {
@@ -58,7 +63,7 @@ class NoResurrection final : public Invariant {
       const bool rose = read.result == ResultKind::value && !read.observed.empty() &&
                         std::all_of(read.observed.begin(), read.observed.end(),
                                     [&](RequestId id) { return world.older(id, newest->id); });
-      if (rose) deleted = newest;
+      if (rose && !lags_behind_delete(world, read, *newest)) deleted = newest;
     }
     if (judged) count_judgement();
     const NodeId server = server_of(read);
@@ -100,7 +105,9 @@ class NoResurrection final : public Invariant {
     "read must not return a value written before the delete. Also checked in each store that has "
     "applied a delete, even after the tombstone is collected: the store must not accept an older "
     "version again, unless its disk was wiped, or it truncates or replays the log of a partition's "
-    "leader. As part of `limits.audit`, it checks only reads of a majority or through a leader.",
+    "leader. As part of `limits.audit`, it checks only reads of a majority or through a leader. "
+    "A direct read at a follower that has yet to reach the delete in its leader's log is only a "
+    "stale read.",
     {.example = "versions: hlc\n"
                 "client: { write: quorum, read: quorum }\n"
                 "timeline:\n"

@@ -1,3 +1,4 @@
+#include "model/schedule.hpp"
 #include "tests/sim/invariants/story.hpp"
 
 namespace no_resurrection_test {
@@ -41,6 +42,38 @@ TEST_CASE("no-resurrection rejects an old version in a store that had applied th
                "on node-3, which had applied the delete (client-1/2) of k, a repair brought back "
                "the older write of \"v1.1\" (client-1/1)");
   }
+}
+
+TEST_CASE("no-resurrection accepts a lagging follower, but not one that has skipped the delete") {
+  Story story({kName}, {.partitions = 1});
+  story.cluster().tell(1, fact::BecamePrimary{PartitionId(0), 1});
+  story.write(request(1, 1), "k").put_durably({1, 2, 3}, "k", request(1, 1));
+  story.remove(request(1, 2), "k").put(1, "k", request(1, 2), {.deleted = true});
+  story.direct_read(request(2, 1), "k", 3, {request(1, 1)});
+  CHECK(story.violations().empty());
+  story.write(request(1, 3), "later").put_durably({1, 3}, "later", request(1, 3));
+  story.direct_read(request(2, 2), "k", 3, {request(1, 1)});
+  CHECK(story.violations().size() == 1);
+}
+
+TEST_CASE("no-resurrection as an audit excuses only a value that the deleter had not seen") {
+  Schedule schedule;
+  schedule.node.store.versions = VersionScheme::dvv;
+  Aftermath audit;
+  audit.schedule = &schedule;
+  const auto undo = [&audit](RequestId remove) {
+    Story story({kName});
+    story.inform(audit);
+    story.cluster().write(request(1, 1), "k").remove(remove, "k");
+    story.put(3, "k", remove, {.deleted = true, .actors = 1});
+    story.put(3, "k", request(1, 1), {.actors = 2});
+    return story;
+  };
+  const Story blind = undo(request(2, 1));
+  CHECK(blind.violations().empty());
+  REQUIRE(blind.excused().size() == 1);
+  CHECK(blind.excused().front().excuse == "unread-value");
+  CHECK(undo(request(1, 2)).violations().size() == 1);
 }
 
 TEST_CASE("no-resurrection remembers a delete through a drop, but not through a wiped disk") {
