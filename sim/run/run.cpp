@@ -28,6 +28,7 @@
 #include "sim/run/reads/replica_reader.hpp"
 #include "sim/run/systems/attempts.hpp"
 #include "sim/run/systems/builtin/costs.hpp"
+#include "sim/run/systems/builtin/expired_writes.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/guarantees.hpp"
 #include "sim/run/systems/machine_view.hpp"
@@ -161,6 +162,8 @@ class Runner final : public KernelListener {
       if (!options_.verdict_only && is_any<fact::DiskHarmed>(told))
         outages_.after_fact(at, source, told);
       judges_.on_fact(at, event, source, told);
+      if (const auto* const expired = std::get_if<fact::RequestExpired>(&told))
+        expired_writes_.absorb(at, source, *expired);
       if (is_any<fact::PassScheduled>(told)) {
         last_phase_.after_fact(at, source, told);
         check_counts_.on_pass_scheduled(at, source);
@@ -409,6 +412,7 @@ class Runner final : public KernelListener {
         anomalies_.tally(aftermath_.replica_reads, end == End::settled || end == End::cut_short);
     last_phase_.finish(record_, writes);
     activity_.finish();
+    expired_writes_.add_to(record_, schedule_.client.try_timeout);
     // A run that was cut short has not given the system its time to recover.
     if (!has_finished(end)) aftermath_.is_healed = false;
     guarantees_.on_end();
@@ -527,6 +531,7 @@ class Runner final : public KernelListener {
   Activity activity_;
   GuaranteeScope guarantees_;
   Anomalies anomalies_;
+  ExpiredWrites expired_writes_{judges_.world().clocks()};
   CheckCounts check_counts_{schedule_, judges_};
   std::unique_ptr<EventRecorder> events_;  // null unless the options ask for it
   Recorder recorder_;

@@ -4,6 +4,18 @@
 
 namespace rejoin::sim {
 
+namespace {
+
+Duration wall_error_after(Duration elapsed, const fact::ClockChanged& clock) {
+  using Int128 = __int128;
+  constexpr Int128 kErrorMax = INT64_MAX / 4;  // leaves room for sums
+  const Int128 drift = Int128(elapsed.count()) * clock.wall_drift_ppm / 1'000'000;
+  return Duration(static_cast<std::int64_t>(
+      std::clamp(clock.wall_error.count() + drift, -kErrorMax, kErrorMax)));
+}
+
+}  // namespace
+
 void ClockLedger::absorb(MonotonicTime at, const FactSource& source,
                          const fact::ClockChanged& changed) {
   Changes& changes = changes_[{source.node, source.client}];
@@ -15,11 +27,7 @@ void ClockLedger::absorb(MonotonicTime at, const FactSource& source,
 ClockLedger::Errors ClockLedger::errors(Hosts hosts, Span span) const {
   Errors out{.latest_reading = MonotonicTime::min()};
   const auto add = [&out](MonotonicTime at, Duration elapsed, const fact::ClockChanged& clock) {
-    using Int128 = __int128;
-    constexpr Int128 kErrorMax = INT64_MAX / 4;  // leaves room for sums
-    const Int128 drift = Int128(elapsed.count()) * clock.wall_drift_ppm / 1'000'000;
-    const Duration error(static_cast<std::int64_t>(
-        std::clamp(clock.wall_error.count() + drift, -kErrorMax, kErrorMax)));
+    const Duration error = wall_error_after(elapsed, clock);
     out.least = std::min(out.least, error);
     out.most = std::max(out.most, error);
     out.latest_reading = std::max<MonotonicTime>(out.latest_reading, at + error);
@@ -41,6 +49,13 @@ ClockLedger::Errors ClockLedger::errors(Hosts hosts, Span span) const {
   }
   if (wrong < hosts.nodes + hosts.clients) add(span.until, {}, {});
   return out;
+}
+
+Duration ClockLedger::wall_error(const FactSource& host, MonotonicTime now) const {
+  const auto changes = changes_.find({host.node, host.client});
+  if (changes == changes_.end()) return {};
+  const auto& [since, clock] = changes->second.back();
+  return wall_error_after(now - since, clock);
 }
 
 bool ClockLedger::may_invert(Hosts hosts, MonotonicTime since, Span earlier, Span later) const {

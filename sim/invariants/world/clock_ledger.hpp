@@ -34,6 +34,8 @@ class ClockLedger {
 
   [[nodiscard]] bool are_true() const { return changes_.empty(); }
   [[nodiscard]] Errors errors(Hosts hosts, Span span) const;
+  // How far the wall clock of a node or client is ahead. `now` is not before its last change.
+  [[nodiscard]] Duration wall_error(const FactSource& host, MonotonicTime now) const;
   // Whether an operation can have got a higher timestamp than a later one. All readings from
   // `since` until the end of the first one count.
   [[nodiscard]] bool may_invert(Hosts hosts, MonotonicTime since, Span earlier, Span later) const;

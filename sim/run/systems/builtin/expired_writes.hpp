@@ -1,0 +1,31 @@
+// Warns of writes that a coordinator dropped only because its clock was ahead of the client's.
+// Such a node stamps no version, so a run would otherwise suggest that its clock does no harm.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "model/run_record.hpp"
+#include "sim/invariants/world/clock_ledger.hpp"
+
+namespace rejoin::sim {
+
+class ExpiredWrites {
+ public:
+  explicit ExpiredWrites(const ClockLedger& clocks) : clocks_(clocks) {}
+
+  void absorb(MonotonicTime at, const FactSource& source, const fact::RequestExpired& expired);
+  void add_to(RunRecord& record, Duration try_timeout) const;
+
+ private:
+  struct Drops {
+    std::uint64_t count = 0;
+    Duration skew{};  // the largest
+    ClientId client;  // at that skew
+  };
+
+  const ClockLedger& clocks_;
+  std::map<NodeId, Drops> drops_;
+};
+
+}  // namespace rejoin::sim
