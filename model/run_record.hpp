@@ -214,6 +214,9 @@ struct RunRecord {
   std::vector<Outage> outages{};
   // By the keys of `causes`: the minimal sets of steps that fail, where reruns have found them.
   std::map<std::string, std::vector<std::vector<std::string>>> confirmed{};
+  // If a periodic pass might have repaired what a final check found, these settings (`PATH=VALUE`)
+  // make the recovery phase wait for it.
+  std::vector<std::string> settings_to_await_pass{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

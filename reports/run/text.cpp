@@ -293,6 +293,11 @@ std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions&
     return command.find(" --no-expect") == std::string::npos ? command + " --no-expect" : command;
   };
   std::vector<NextCommand> out;
+  if (record.verdict != Verdict::pass && !record.settings_to_await_pass.empty()) {
+    out.push_back({command_of(record, options, options.sync_flag) + " --set " +
+                       join(record.settings_to_await_pass, " --set "),
+                   "Wait until periodic passes have compared all replicas.", "wait for the pass"});
+  }
   if (!options.other_sync.empty()) {
     out.push_back({with_sync(options.other_sync) + options.other_flags,
                    fmt::format("Run the same events with repair. For its guarantees, see `{} list "

@@ -6,6 +6,7 @@
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/network/network.hpp"
+#include "sim/run/systems/builtin/upkeep.hpp"
 #include "sim/run/timeline/open_orders.hpp"
 #include "sim/run/timeline/targets.hpp"
 
@@ -191,6 +192,30 @@ void LastPhase::finish(RunRecord& record, const WriteTally& writes) const {
   }
 }
 
+// One pass may visit only some partitions, each with one peer, so this waits for a whole cycle.
+// Returns nothing if the run has done that, or if a pass would find nothing to repair.
+std::vector<std::string> LastPhase::settings_to_await_pass() const {
+  const std::optional<MonotonicTime> pass = work_.next_pass();
+  if (!pass || *pass == kForever || !work_.any_copies_differ()) return {};
+  const Duration declared = pass_cycle(schedule_.node);
+  const Duration cycle = declared == Duration::zero() ? *pass - began_ : declared;
+  if (looked_ - began_ >= cycle) return {};
+  const Limits& limits = schedule_.limits;
+  const Duration wait = std::chrono::ceil<std::chrono::seconds>(cycle + limits.settle);
+  std::vector<std::string> out{"limits.settle=" + to_text(wait),
+                               "limits.settle-quiet=" + to_text(wait)};
+  const Duration elapsed = std::max<Duration>(kernel_.now().time_since_epoch(), 1s);
+  // The time bound of an invariant can start limits.settle anew.
+  const Duration end = std::chrono::ceil<std::chrono::hours>(elapsed + 2 * wait);
+  if (end > limits.virtual_time) out.push_back("limits.virtual-time=" + to_text(end));
+  const std::uint64_t needed =
+      kernel_.events() * static_cast<std::uint64_t>(2 + 2 * wait / elapsed);
+  std::uint64_t events = limits.events;
+  while (events < needed && events <= INT64_MAX / 10) events *= 10;
+  if (events != limits.events) out.push_back("limits.events=" + std::to_string(events));
+  return out;
+}
+
 void LastPhase::annotate(RunRecord& record, bool has_retried_in_vain) const {
   if (!progress_) return;
   const MonotonicTime waited((has_retried_in_vain ? kernel_.now() : looked_) - began_);
@@ -209,13 +234,16 @@ void LastPhase::annotate(RunRecord& record, bool has_retried_in_vain) const {
     record.recovery += "; no periodic pass was scheduled";
   }
   const auto fields = details.take();
+  bool has_failed = false;
   for (Violation& each : record.violations) {
     const InvariantSpec* const spec = Invariants::find(each.invariant);
     if (!each.is_final || spec == nullptr || !spec->liveness || each.code == kCodeMore) continue;
+    has_failed = true;
     each.fields.insert(fields.begin(), fields.end());
     each.evidence.push_back(
         Evidence().add(kernel_.now(), "recovery phase", record.recovery).lines().front());
   }
+  if (has_failed) record.settings_to_await_pass = settings_to_await_pass();
 }
 
 }  // namespace rejoin::sim

@@ -71,6 +71,7 @@ class LastPhase final : public RunObserver {
   };
 
   bool revive();
+  [[nodiscard]] std::vector<std::string> settings_to_await_pass() const;
   [[nodiscard]] bool has_halted(NodeId node, HaltCode code) const;
   void warn_of_outsiders(RunRecord& record, bool must_recover) const;
 

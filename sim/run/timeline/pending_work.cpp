@@ -114,6 +114,12 @@ std::optional<MonotonicTime> PendingWork::next_pass() const {
   return out;
 }
 
+bool PendingWork::any_copies_differ() const {
+  std::set<PartitionId> all;
+  for (std::uint32_t p = 0; p < run_.world.partition_count(); ++p) all.emplace(p);
+  return copies_differ(all);
+}
+
 bool PendingWork::is_hint_due() const {
   const World& world = run_.world;
   return std::ranges::any_of(world.durability().hints(), [&](const auto& entry) {

@@ -36,6 +36,8 @@ class PendingWork {
   [[nodiscard]] std::vector<PartitionId> diverged_partitions(NodeId node) const;
   // On any running node. None if no mechanism has scheduled one.
   [[nodiscard]] std::optional<MonotonicTime> next_pass() const;
+  // Whether the running owners of some key store different values.
+  [[nodiscard]] bool any_copies_differ() const;
 
  private:
   // Of a node's current process.
