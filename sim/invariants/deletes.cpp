@@ -14,7 +14,7 @@ bool delete_covers(const World& world, VersionScheme versions, RequestId remove,
 }
 
 bool lags_behind_delete(const World& world, const Operation& read, const Operation& remove) {
-  if (!read.direct || !world.has_primaries()) return false;
+  if (!read.direct || !world.has_primaries() || world.is_at_non_owner(read)) return false;
   const auto keeps_value = [&](NodeId node) {
     const ShadowRecord* const record = world.stored(node, read.key);
     return record != nullptr && !record->deleted && world.older(record->origin, remove.id) &&

@@ -56,6 +56,15 @@ TEST_CASE("no-resurrection accepts a lagging follower, but not one that has skip
   CHECK(story.violations().size() == 1);
 }
 
+TEST_CASE("no-resurrection does not take a former owner for a lagging follower") {
+  Story story({kName}, {.partitions = 1});
+  story.cluster().tell(1, fact::BecamePrimary{PartitionId(0), 1});
+  story.write(request(1, 1), "k").put_durably({1, 2, 3}, "k", request(1, 1)).map(2, {1, 2}, 3);
+  story.remove(request(1, 2), "k").put(1, "k", request(1, 2), {.deleted = true});
+  story.direct_read(request(2, 1), "k", 3, {request(1, 1)});
+  CHECK(story.violations().size() == 1);
+}
+
 TEST_CASE("no-resurrection as an audit excuses only a value that the deleter had not seen") {
   Schedule schedule;
   schedule.node.store.versions = VersionScheme::dvv;
