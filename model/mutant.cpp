@@ -6,6 +6,8 @@ namespace rejoin {
 
 const std::vector<MutantSpec>& mutants() {
   static const std::vector<MutantSpec> all = {
+      {"client-drops-reply", "a client ignores every reply about key-5", "majority-serves",
+       "scenarios/nemesis/groups-dead-successor.yaml"},
       {"cluster-apply-twice", "a retried request is applied twice", "applied-exactly-once",
        "scenarios/nemesis/raft.yaml"},
       {"cluster-drained-node-returns",

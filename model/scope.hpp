@@ -1,6 +1,7 @@
 // The limits of a verdict: what a run, or a number of runs, did not or could not check.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -38,6 +39,9 @@ struct VerdictScope {
   std::uint64_t periodic_runs = 0;   // a periodic pass was scheduled
   std::uint64_t runs_with_pass = 0;  // a periodic pass ran
 
+  // By invariant: the longest time limit that it derived because the file states none.
+  std::map<std::string, std::uint64_t> bounds_ns{};
+
   void add(const VerdictScope& later) {
     for (const auto runs :
          {&VerdictScope::checked, &VerdictScope::checked_after_fault, &VerdictScope::listed}) {
@@ -47,6 +51,8 @@ struct VerdictScope {
     faulted_runs += later.faulted_runs;
     periodic_runs += later.periodic_runs;
     runs_with_pass += later.runs_with_pass;
+    for (const auto& [name, bound] : later.bounds_ns)
+      bounds_ns[name] = std::max(bounds_ns[name], bound);
     for (const auto gaps : {&VerdictScope::withdrawn, &VerdictScope::undecided,
                             &VerdictScope::uncovered, &VerdictScope::excused}) {
       for (const auto& [name, gap] : later.*gaps) {
@@ -59,7 +65,7 @@ struct VerdictScope {
   }
   friend bool operator==(const VerdictScope&, const VerdictScope&) = default;
   REJOIN_FIELDS(withdrawn, undecided, uncovered, excused, checked, checked_after_fault, listed,
-                counted_runs, faulted_runs, periodic_runs, runs_with_pass)
+                counted_runs, faulted_runs, periodic_runs, runs_with_pass, bounds_ns)
 };
 
 }  // namespace rejoin

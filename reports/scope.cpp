@@ -30,8 +30,15 @@ std::string anomaly_text(const std::string& kind, std::uint64_t count) {
 
 }  // namespace
 
+std::string ScopeReport::bound_suffix(const std::string& invariant) const {
+  const auto bound = scope.bounds_ns.find(invariant);
+  if (bound == scope.bounds_ns.end()) return "";
+  return " (within " + rejoin::to_text(Duration(static_cast<std::int64_t>(bound->second))) + ")";
+}
+
 std::string ScopeReport::checked() const {
-  const std::vector<std::string> names = names_checked(*this);
+  std::vector<std::string> names = names_checked(*this);
+  for (std::string& name : names) name += bound_suffix(name);
   return judged.empty()  ? ""
          : names.empty() ? "Checked: nothing."
                          : "Checked: " + join(names) + ".";
@@ -81,11 +88,13 @@ Json ScopeReport::json() const {
   const auto excuse = [](const VerdictScope::Gap& gap) {
     return Json{{"why", gap.why}, {"count", gap.count}, {"runs", gap.runs}};
   };
-  return {{"checked", names_checked(*this)},
-          {"withdrawn", object_of(scope.withdrawn, reason)},
-          {"undecided", object_of(scope.undecided, reason)},
-          {"uncovered", object_of(scope.uncovered, anomaly)},
-          {"excused", object_of(scope.excused, excuse)}};
+  Json out{{"checked", names_checked(*this)},
+           {"withdrawn", object_of(scope.withdrawn, reason)},
+           {"undecided", object_of(scope.undecided, reason)},
+           {"uncovered", object_of(scope.uncovered, anomaly)},
+           {"excused", object_of(scope.excused, excuse)}};
+  if (!scope.bounds_ns.empty()) out["bounds_ns"] = scope.bounds_ns;
+  return out;
 }
 
 }  // namespace rejoin::reports

@@ -19,6 +19,8 @@ struct ScopeReport {
 
   // `Checked: a, b.` Empty if there were no invariants.
   [[nodiscard]] std::string checked() const;
+  // ` (within 12s)` if the invariant derived its own time limit, and otherwise empty.
+  [[nodiscard]] std::string bound_suffix(const std::string& invariant) const;
   // A sentence for the uncovered anomalies, and one for each reason to withdraw guarantees.
   // `briefly`: one line names the withdrawn guarantees, without their reasons.
   [[nodiscard]] std::vector<std::string> gaps(bool briefly = false) const;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/mutant.hpp"
 #include "protocols/client/map_cache.hpp"
 #include "protocols/client/messages.hpp"
 #include "protocols/client/own_writes.hpp"
@@ -45,10 +46,9 @@ struct Open {
   std::uint64_t unavailable = 0;  // refusals since then
   bool refused_ever = false;
   std::optional<Address> asked;  // by the latest try
-  std::vector<Address> tried{};
-  WallTime issued{};            // of the first try
-  bool is_backing_off = false;  // the timer of the try starts the next one
-  VersionVector context;        // of a change
+  WallTime issued{};             // of the first try
+  bool is_backing_off = false;   // the timer of the try starts the next one
+  VersionVector context;         // of a change
 };
 
 }  // namespace
@@ -123,6 +123,7 @@ struct Client::Impl {
   std::uint32_t failures = 0;  // tries since the last success
   std::uint32_t timeouts = 0;  // of tries, since the last answer
   std::function<Address(NodeId)> resolve_name;
+  std::function<void(const Operation&, Address)> try_watcher;
 };
 
 // ---- Operations, one after the other -------------------------------------------------------
@@ -283,7 +284,7 @@ void Client::Impl::send_try(std::optional<Address> target) {
   open->is_backing_off = false;
   env.arm(kTry, env.now() + options.try_timeout);
   if (!target) return;
-  open->tried.push_back(*target);
+  if (try_watcher) try_watcher(open->operation, *target);
   const Operation& operation = open->operation;
   const bool is_dated =
       changes_key(sends()) && (options.timestamps == Timestamps::client ||
@@ -309,6 +310,7 @@ bool Client::Impl::on_reply(Address /*from*/, const ClientReply& reply) {
   if (reply.result > ResultKind::unavailable) return false;
   // Late or duplicated: of an operation that has ended.
   if (!open || reply.id != open->id) return true;
+  if (MUTANT("client-drops-reply") && open->operation.key == "key-5") return true;
   const bool reads = sends() == OperationKind::read;
   const bool has_succeeded =
       reply.result != ResultKind::none && reply.result != ResultKind::unavailable;
@@ -539,8 +541,8 @@ void Client::resolve_names_with(std::function<Address(NodeId)> resolve) {
   impl_->resolve_name = std::move(resolve);
 }
 
-std::vector<Address> Client::tried() const {
-  return impl_->open ? impl_->open->tried : std::vector<Address>();
+void Client::watch_tries(std::function<void(const Operation&, Address)> watcher) {
+  impl_->try_watcher = std::move(watcher);
 }
 
 void Client::submit(OperationRequest request) {

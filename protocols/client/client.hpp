@@ -63,8 +63,8 @@ class Client final : public Process {
   // another node.
   void resolve_names_with(std::function<Address(NodeId)> resolve);
   void submit(OperationRequest request);
-  // The target of each try of the open operation, also while the client reports its end.
-  [[nodiscard]] std::vector<Address> tried() const;
+  // Calls `watcher` with the open operation and the target of each try, redirects included.
+  void watch_tries(std::function<void(const Operation&, Address)> watcher);
 
   void start() override;
   void on_message(Address from, ByteView frame) override;

@@ -128,7 +128,8 @@ Cell invariant_outcome(const RunRecord& record, const std::string& invariant,
             expected ? Paint::warn : Paint::bad};
   }
   if (record.scope.undecided.contains(invariant)) return {"undecided", Paint::warn};
-  if (checks != 0) return {"held", Paint::good};
+  if (checks != 0)
+    return {"held" + ScopeReport{record.judged, record.scope}.bound_suffix(invariant), Paint::good};
   const auto why = record.unjudged.find(invariant);
   const bool has_reason = why != record.unjudged.end() && !why->second.empty();
   return {"nothing to check" + (has_reason ? ": " + why->second : ""), Paint::warn};

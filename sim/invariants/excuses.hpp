@@ -41,17 +41,58 @@ inline constexpr Excuse kConcurrentDelete{"concurrent-delete",
 inline constexpr Excuse kMergedWrite{"merged-write", "a later record may have absorbed the write"};
 inline constexpr Excuse kSyncNotDue{"sync-not-due", "the node's periodic sync was not due yet"};
 
+// The faults left no healthy majority for the client, so no time limit applies.
+inline constexpr Excuse kNoMajority{"no-majority",
+                                    "no majority of the nodes ran and reached each other"};
+inline constexpr Excuse kGrayFailure{"gray-failure", "a fault other than an outage was in force"};
+inline constexpr Excuse kPartialPartition{"partial-partition",
+                                          "a node reached only a part of the majority"};
+inline constexpr Excuse kRolledBack{"rolled-back",
+                                    "a step had restored a backup or forced a new cluster"};
+inline constexpr Excuse kClientCutOff{"client-cut-off",
+                                      "a client was paused, or cut off from a healthy node"};
+
+// The settings imply no time limit. These never excuse a limit that the file states.
+inline constexpr Excuse kLossyNetwork{"lossy-network",
+                                      "the network is set to lose more than 2% of its messages"};
+inline constexpr Excuse kClockSkew{"clock-skew",
+                                   "clocks differed by half of client.try-timeout or more"};
+inline constexpr Excuse kTooFewOwners{
+    "too-few-owners", "too few owners were healthy for the level or for min-in-sync"};
+inline constexpr Excuse kNoCandidate{"no-candidate",
+                                     "the healthy replicas were not allowed to elect a leader"};
+inline constexpr Excuse kNoDetector{"no-detector", "the failure detector has no time limit"};
+inline constexpr Excuse kOneWayCut{
+    "one-way-cut", "the settings do not tolerate a node that sends but cannot receive"};
+inline constexpr Excuse kPartitionMoving{"partition-moving",
+                                         "the partition was moving to or from an unhealthy node"};
+inline constexpr Excuse kReadFenced{"read-fenced",
+                                    "a closed read fence may have waited for an unhealthy node"};
+inline constexpr Excuse kFollowerStopped{"follower-stopped",
+                                         "a diverged follower waited for an operator"};
+inline constexpr Excuse kSlowReadRepair{
+    "slow-read-repair", "a blocking read repair takes longer than client.try-timeout"};
+inline constexpr Excuse kSlowRetries{"slow-retries",
+                                     "the clients had not retried often enough after the bound"};
+
 // The way in which the run ended gives these.
 inline constexpr Excuse kStillRecovering{"still-recovering", "the recovery phase was cut short"};
 inline constexpr Excuse kRunCutShort{"run-cut-short", "the run did not reach its end"};
 inline constexpr Excuse kInputError{"input-error", "the scenario has a mistake"};
 
-inline constexpr const Excuse* kAll[] = {&kConditionUnmet,    &kPremiseWithdrawn, &kUnreadValue,
-                                         &kExpectedElsewhere, &kDiskHarmed,       &kDiskFailed,
-                                         &kOperator,          &kDataLost,         &kTwin,
-                                         &kMajorityLost,      &kSoleVoter,        &kDelayed,
-                                         &kConcurrentDelete,  &kMergedWrite,      &kSyncNotDue,
-                                         &kStillRecovering,   &kRunCutShort,      &kInputError};
+inline constexpr const Excuse* kAll[] = {
+    &kConditionUnmet,    &kPremiseWithdrawn, &kUnreadValue,
+    &kExpectedElsewhere, &kDiskHarmed,       &kDiskFailed,
+    &kOperator,          &kDataLost,         &kTwin,
+    &kMajorityLost,      &kSoleVoter,        &kDelayed,
+    &kConcurrentDelete,  &kMergedWrite,      &kSyncNotDue,
+    &kStillRecovering,   &kRunCutShort,      &kInputError,
+    &kNoMajority,        &kGrayFailure,      &kPartialPartition,
+    &kRolledBack,        &kClientCutOff,     &kLossyNetwork,
+    &kClockSkew,         &kTooFewOwners,     &kNoCandidate,
+    &kNoDetector,        &kOneWayCut,        &kPartitionMoving,
+    &kReadFenced,        &kFollowerStopped,  &kSlowReadRepair,
+    &kSlowRetries};
 
 }  // namespace excuse
 

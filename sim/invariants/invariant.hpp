@@ -149,6 +149,8 @@ class Invariant {
   // Whether only a leader can bring about what at_end checks. Its violations are then excused if
   // the voters have lost their majority for good.
   [[nodiscard]] virtual bool needs_leader() const { return false; }
+  // The time limit that it applied because the file states none. Reports show it.
+  [[nodiscard]] virtual std::optional<Duration> derived_bound() const { return std::nullopt; }
   // At the start, when the recovery phase begins, and before at_end.
   void know(const Aftermath& aftermath) { aftermath_ = aftermath; }
   [[nodiscard]] bool has_replica_reads() const { return aftermath_.replica_reads != nullptr; }

@@ -228,6 +228,15 @@ std::map<std::string, std::string> Judges::unjudged() const {
   return out;
 }
 
+std::map<std::string, std::uint64_t> Judges::bounds_ns() const {
+  std::map<std::string, std::uint64_t> out;
+  for (const Judge& judge : judges_) {
+    if (const std::optional<Duration> bound = judge.invariant->derived_bound())
+      out[judge.name] = static_cast<std::uint64_t>(bound->count());
+  }
+  return out;
+}
+
 VerdictScope::Gaps Judges::undecided() const {
   VerdictScope::Gaps out;
   for (const Judge& judge : judges_) {

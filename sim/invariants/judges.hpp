@@ -68,6 +68,8 @@ class Judges {
   [[nodiscard]] std::map<std::string, std::string> unjudged() const;
   // The invariants that ran out of their budget, and found no violation.
   [[nodiscard]] VerdictScope::Gaps undecided() const;
+  // Each Invariant::derived_bound, by registered name.
+  [[nodiscard]] std::map<std::string, std::uint64_t> bounds_ns() const;
 
   [[nodiscard]] const std::vector<const WorkloadChecker*>& workloads() const { return workloads_; }
 

@@ -11,17 +11,43 @@
 #include "model/ids.hpp"
 #include "model/params.hpp"
 #include "model/time.hpp"
+#include "sim/invariants/excuses.hpp"
 
 namespace rejoin::sim {
 
 // A majority of running members that reach each other, while every other node is down, paused, or
 // cut off from each of them in at least one direction.
 struct HealthyCore {
-  std::vector<NodeId> nodes{};  // ascending; empty if there is no such majority
-  MonotonicTime disturbed{};    // the last fault, start or stop
-  MonotonicTime since{};        // that, or the last admission of one of `nodes`
-  bool hears_outsider = false;  // through a one-way cut
-  bool has_outsider = false;    // some node that has run is not among `nodes`
+  std::vector<NodeId> nodes{};     // ascending; empty if there is no such majority
+  MonotonicTime disturbed{};       // the last fault, start or stop
+  MonotonicTime since{};           // that, or the last admission of one of `nodes`
+  bool hears_outsider = false;     // through a one-way cut
+  bool has_outsider = false;       // some node that has run is not among `nodes`
+  const Excuse* excuse = nullptr;  // why `nodes` is empty
+  // Like `since`, but without harmless steps, and without time for a host to work off a backlog.
+  MonotonicTime healthy_since{};
+};
+
+// A time limit that follows from the settings. With an excuse, they do not promise it for this
+// core, and exceeding it is an excused violation.
+struct TimeBound {
+  Duration time{};
+  const Excuse* excuse = nullptr;
+
+  // Whether the limit is promised.
+  explicit operator bool() const { return excuse == nullptr; }
+};
+
+// Receives the events that decide where a client waits, and that no fact reports.
+class ClientWatcher {
+ public:
+  virtual ~ClientWatcher() = default;
+
+  // `target` is none if no node has the address any more.
+  virtual void on_try(MonotonicTime at, std::uint64_t event, const Operation& operation,
+                      NodeId target) = 0;
+  // A fault has begun or ended, or a process has started or stopped. The core already shows it.
+  virtual void on_disturbed(MonotonicTime at, std::uint64_t event) = 0;
 };
 
 class Machines {
@@ -29,14 +55,16 @@ class Machines {
   virtual ~Machines() = default;
 
   [[nodiscard]] virtual const HealthyCore& core() const = 0;
-  // These three count from HealthyCore::since. None means that the configuration does not promise
-  // it with this core. Without a partition, the leader is that of the cluster.
-  [[nodiscard]] virtual std::optional<Duration> time_to_serve(const Operation& operation) const = 0;
-  [[nodiscard]] virtual std::optional<Duration> time_to_lead(
-      std::optional<PartitionId> partition) const = 0;
-  [[nodiscard]] virtual std::optional<Duration> time_to_detect() const = 0;
-  // How many tries of the operation that the client is ending went to the core.
-  [[nodiscard]] virtual std::size_t tries_at_core(ClientId client) const = 0;
+  // These three count from HealthyCore::since. Without a partition, the leader is that of the
+  // cluster.
+  [[nodiscard]] virtual TimeBound time_to_serve(const Operation& operation) const = 0;
+  [[nodiscard]] virtual TimeBound time_to_lead(std::optional<PartitionId> partition) const = 0;
+  [[nodiscard]] virtual TimeBound time_to_detect() const = 0;
+  // Null if there is a core and the client reaches all of it.
+  [[nodiscard]] virtual const Excuse* why_unreachable(ClientId client) const = 0;
+  // Reports the client's tries and all disturbances from now on. A run has one watcher at most,
+  // which must last until its end.
+  virtual void watch(ClientId client, ClientWatcher& watcher) const = 0;
 
   // The number of failed checks after which a member is down. 0 for other kinds of detector.
   [[nodiscard]] virtual std::uint32_t failure_limit() const = 0;

@@ -451,6 +451,7 @@ class Runner final : public KernelListener {
     record_.judged = judges_.judged();
     record_.unjudged = judges_.unjudged();
     record_.scope.undecided = judges_.undecided();
+    record_.scope.bounds_ns = judges_.bounds_ns();
     end_programs();
     omit_unused_assertions();
     omit_implicit_checks();

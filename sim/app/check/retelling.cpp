@@ -300,7 +300,8 @@ std::vector<std::string> history_invariants() {
   constexpr sim::FactSet clients =
       sim::fact_set<fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned>();
   // Some look into stores, too, where there are any.
-  constexpr sim::FactSet known = clients | sim::fact_set<fact::RecordWritten>();
+  constexpr sim::FactSet known =
+      clients | sim::fact_set<fact::RecordWritten, fact::ContextRequested>();
   std::vector<std::string> out;
   for (const sim::InvariantSpec& spec : sim::Invariants::all()) {
     const Params params = default_params(spec.params);

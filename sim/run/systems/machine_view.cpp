@@ -59,6 +59,17 @@ Duration time_for_chunks(const Schedule& schedule, std::uint64_t bytes) {
   return std::chrono::floor<std::chrono::seconds>(trip * static_cast<std::int64_t>(chunks));
 }
 
+// The level of the read that the operation is, or begins with. None if it does not read.
+std::optional<Consistency> read_level_of(const Operation& operation, const ClientOptions& client) {
+  if (operation.kind == OperationKind::read) return operation.level;
+  return client.read_first ? std::optional(client.read) : std::nullopt;
+}
+
+// The first excuse that applies is the one that is reported.
+void add_excuse(TimeBound& bound, const Excuse* excuse) {
+  if (bound.excuse == nullptr) bound.excuse = excuse;
+}
+
 }  // namespace
 
 MachineView::MachineView(const RunView& run, Kernel& kernel)
@@ -74,10 +85,27 @@ FactSet MachineView::interests() const {
   return fact_set<fact::FaultInjected, fact::FaultEnded, fact::ProcessStarted, fact::ProcessCrashed,
                   fact::ProcessHalted, fact::MembersApplied, fact::RecordWritten,
                   fact::RepairCompleted, fact::OperationInvoked, fact::MemberUpdated,
-                  fact::MemberAdded>();
+                  fact::MemberAdded, fact::GateOpened, fact::GateClosed, fact::RepairStarted,
+                  fact::RepairFailed>();
+}
+
+// Returns whether the fact concerns nothing else.
+bool MachineView::note_replica_state(NodeId node, const Fact& fact) {
+  if (const auto* closed = std::get_if<fact::GateClosed>(&fact))
+    fenced_[node].insert(closed->partition);
+  if (const auto* opened = std::get_if<fact::GateOpened>(&fact))
+    fenced_[node].erase(opened->partition);
+  if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact)) fenced_.erase(node);
+  return stopped_.note(node, fact) || is_any<fact::GateClosed, fact::GateOpened>(fact);
+}
+
+void MachineView::notify_watcher() {
+  if (watcher_ != nullptr) watcher_->on_disturbed(kernel_.now(), kernel_.events());
+  core_.reset();  // The step that caused this may go on to change the machines.
 }
 
 void MachineView::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  if (note_replica_state(source.node, fact)) return;
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
     if (written->cause == fact::WriteCause::repair &&
         world_.node(source.node).repairing.contains(written->partition))
@@ -115,8 +143,12 @@ void MachineView::after_fact(MonotonicTime at, const FactSource& source, const F
         schedule_.host.service != Duration::zero() && std::ranges::any_of(in_force_, holds_up);
     disturbed_ = std::max(disturbed_, has_backlog ? at + (at - disturbed_) : at);
   }
-  if (const auto* ended = std::get_if<fact::FaultEnded>(&fact))
-    std::erase_if(in_force_, [ended](const auto& each) { return each.label == ended->label; });
+  if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
+    const auto has_ended = [ended](const auto& each) { return each.label == ended->label; };
+    if (std::erase_if(in_force_, has_ended) != 0) harmed_ = at;
+  }
+  if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact)) harmed_ = at;
+  if (!is_any<fact::FaultInjected, fact::MembersApplied>(fact)) notify_watcher();
 }
 
 void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
@@ -125,6 +157,7 @@ void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
   core_.reset();
   disturbed_ = std::max(disturbed_, kernel_.now());
   const FaultTraits& traits = announced_.traits;
+  if (!traits.is_harmless) harmed_ = kernel_.now();
   is_rolled_back_ |= traits.rolls_back;
   // The shadow state already shows which processes such a fault has killed.
   const bool only_kills =
@@ -132,23 +165,24 @@ void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
       std::ranges::count(Faults::find(announced_.fault)->claims, Hold::kills, &Claim::hold) != 0;
   if (injection.end && !traits.is_harmless && !traits.ended_by_start && !only_kills)
     in_force_.push_back(announced_);
+  notify_watcher();
 }
 
 bool MachineView::are_connected(Address a, Address b) const {
   return a == b || (!kernel_.network().is_cut(a, b) && !kernel_.network().is_cut(b, a));
 }
 
-// Empty under a gray failure, such as loss or a slow disk, for which no timeout gives a bound.
-std::vector<NodeId> MachineView::unimpaired_nodes() const {
+tl::expected<std::vector<NodeId>, const Excuse*> MachineView::unimpaired_nodes() const {
   std::vector<NodeId> out;
   for (const auto& [id, node] : world_.nodes()) {
-    if (world_.ledger().had_twin_since(id, {})) return {};
+    if (world_.ledger().had_twin_since(id, {})) return tl::unexpected(&excuse::kTwin);
     if (node.up) out.push_back(id);
   }
   for (const fact::FaultInjected& fault : in_force_) {
-    if (!fault.traits.is_outage) return {};
+    // No timeout gives a bound under a fault such as loss or a slow disk.
+    if (!fault.traits.is_outage) return tl::unexpected(&excuse::kGrayFailure);
     if (fault.traits.ended_by_heal) continue;
-    if (fault.nodes.empty()) return {};  // It holds up clients.
+    if (fault.nodes.empty()) return tl::unexpected(&excuse::kClientCutOff);
     for (const NodeId paused : fault.nodes) std::erase(out, paused);
   }
   return out;
@@ -172,9 +206,11 @@ bool MachineView::is_majority(const std::vector<NodeId>& nodes) const {
   });
 }
 
-HealthyCore MachineView::find_core() const {
-  if (is_rolled_back_) return {};
-  const std::vector<NodeId> running = unimpaired_nodes();
+tl::expected<HealthyCore, const Excuse*> MachineView::find_core() const {
+  if (is_rolled_back_) return tl::unexpected(&excuse::kRolledBack);
+  const auto unimpaired = unimpaired_nodes();
+  if (!unimpaired) return tl::unexpected(unimpaired.error());
+  const std::vector<NodeId>& running = *unimpaired;
   const auto neighbors_of = [&](NodeId node) {
     std::vector<NodeId> out = running;
     std::erase_if(out, [&](NodeId other) {
@@ -184,12 +220,15 @@ HealthyCore MachineView::find_core() const {
   };
   for (const NodeId first : running) {
     const std::vector<NodeId> side = neighbors_of(first);
-    HealthyCore out{.nodes = side, .disturbed = disturbed_, .since = disturbed_};
+    HealthyCore out{
+        .nodes = side, .disturbed = disturbed_, .since = disturbed_, .healthy_since = harmed_};
     std::erase_if(out.nodes, [this](NodeId node) { return !world_.node(node).member; });
     if (!is_majority(out.nodes)) continue;
     for (const NodeId node : out.nodes) {
-      if (!in_force_.empty() && neighbors_of(node) != side) return {};  // a partial partition
+      if (!in_force_.empty() && neighbors_of(node) != side)
+        return tl::unexpected(&excuse::kPartialPartition);
       out.since = std::max(out.since, world_.node(node).member_since);
+      out.healthy_since = std::max(out.healthy_since, world_.node(node).member_since);
       out.hears_outsider |= std::ranges::any_of(running, [&](NodeId other) {
         return !std::ranges::binary_search(side, other) &&
                !kernel_.network().is_cut(kernel_.address_of(other), kernel_.address_of(node));
@@ -199,11 +238,16 @@ HealthyCore MachineView::find_core() const {
       out.has_outsider |= (node.starts != 0 || node.member) && !contains(out.nodes, id);
     return out;
   }
-  return {};
+  return tl::unexpected(&excuse::kNoMajority);
 }
 
 const HealthyCore& MachineView::core() const {
-  if (!core_) core_ = find_core();
+  if (!core_) {
+    const auto found = find_core();
+    core_ =
+        found ? *found
+              : HealthyCore{.since = disturbed_, .excuse = found.error(), .healthy_since = harmed_};
+  }
   return *core_;
 }
 
@@ -235,26 +279,30 @@ Duration MachineView::time_to_copy() const {
                             std::chrono::ceil<std::chrono::seconds>(copied_ - core().since));
 }
 
-std::optional<Duration> MachineView::time_to_detect() const {
+TimeBound MachineView::time_to_detect() const {
   const MembershipOptions& options = schedule_.node.membership;
   const DetectorSpec& detector = *Detectors::find(options.detector);
-  const std::optional<Duration> election = time_to_lead(std::nullopt);
+  TimeBound bound = time_to_elect();
+  if (detector.detection_time == nullptr) {
+    if (core().has_outsider) add_excuse(bound, &excuse::kNoDetector);
+    return bound;
+  }
   // A detector that only listens, or takes rumors, rightly believes a node that it still hears.
-  if (!election || detector.detection_time == nullptr ||
-      (core().hears_outsider && detector.make == nullptr))
-    return std::nullopt;
-  return *election +
-         detector.detection_time(options, with_defaults(options.detector_params, detector.params),
-                                 schedule_.cluster.nodes);
+  if (core().hears_outsider && detector.make == nullptr) add_excuse(bound, &excuse::kOneWayCut);
+  bound.time += detector.detection_time(
+      options, with_defaults(options.detector_params, detector.params), schedule_.cluster.nodes);
+  return bound;
 }
 
-std::optional<Duration> MachineView::time_to_lead(std::optional<PartitionId> partition) const {
+TimeBound MachineView::time_to_elect() const {
   // Votes split again and again only with a vanishing probability (Raft dissertation, 9.2).
   constexpr int kElectionRounds = 12;
   const RaftOptions& raft = schedule_.node.raft;
-  if (core().nodes.empty() || !round_trip_) return std::nullopt;
+  TimeBound bound{.excuse = core().excuse};
+  if (!round_trip_) add_excuse(bound, &excuse::kLossyNetwork);
   // Otherwise a server that cannot hear stays the leader, or deposes each new one (6.2 and 9.6).
-  if (core().hears_outsider && !(raft.pre_vote && raft.check_quorum)) return std::nullopt;
+  if (core().hears_outsider && !(raft.pre_vote && raft.check_quorum))
+    add_excuse(bound, &excuse::kOneWayCut);
   // A node that has moved may be found only at its next request to join: it need not know that it
   // is a voter, and the others may have moved too.
   const MembershipOptions& membership = schedule_.node.membership;
@@ -266,97 +314,137 @@ std::optional<Duration> MachineView::time_to_lead(std::optional<PartitionId> par
   });
   const Duration search =
       must_search ? membership.join_timeout + membership.join_backoff_max : Duration();
-  const Duration election =
-      search +
-      std::chrono::ceil<std::chrono::milliseconds>(
-          kElectionRounds * (raft.election.max + 2 * (schedule_.disk.sync.max + *round_trip_)));
-  if (!partition) return election;
-  if (!can_lead(schedule_, world_, *partition, std::bind_front(&MachineView::is_in_core, this)))
-    return std::nullopt;
+  const Duration round =
+      raft.election.max + 2 * (schedule_.disk.sync.max + round_trip_.value_or(0s));
+  bound.time = search + std::chrono::ceil<std::chrono::milliseconds>(kElectionRounds * round);
+  return bound;
+}
+
+TimeBound MachineView::time_to_lead(std::optional<PartitionId> partition) const {
+  if (!partition) return time_to_elect();
+  const RaftOptions& raft = schedule_.node.raft;
+  TimeBound bound = needs_.detector ? time_to_detect() : time_to_elect();
+  if (bound &&
+      !can_lead(schedule_, world_, *partition, std::bind_front(&MachineView::is_in_core, this)))
+    bound.excuse = &excuse::kNoCandidate;
   // A leader takes office by an entry, which may wait for a stream that an earlier fault stalled.
   const Duration handover =
       needs_.delay + schedule_.network.stream.rto_max +
       (raft.append_backoff == Duration::zero() ? Duration() : raft.append_backoff_max);
+  bound.time += handover + time_to_copy();
   if (!needs_.detector)
-    return election + handover + time_to_copy() +
-           time_for_chunks(schedule_, written_bytes_ + preloaded_bytes(schedule_));
-  const std::optional<Duration> detection = time_to_detect();
-  return detection ? std::optional(*detection + handover + time_to_copy()) : std::nullopt;
+    bound.time += time_for_chunks(schedule_, written_bytes_ + preloaded_bytes(schedule_));
+  return bound;
 }
 
-bool MachineView::has_quorum_for(const Operation& operation) const {
+TimeBound MachineView::time_with_leader(PartitionId partition) const {
+  const bool is_mapped = partition.value < world_.map().partition_count();
+  TimeBound bound = is_mapped ? time_to_lead(partition) : time_to_elect();
+  if (healthy_owners(partition) < needs_.owners) add_excuse(bound, &excuse::kTooFewOwners);
+  const auto has_stopped = [&](NodeId node) { return stopped_.contains(node, partition); };
+  if (needs_.may_need_operator && std::ranges::any_of(core().nodes, has_stopped))
+    add_excuse(bound, &excuse::kFollowerStopped);
+  return bound;
+}
+
+const Excuse* MachineView::why_no_quorum(const Operation& operation) const {
   const PartitionId partition = world_.partition_of_key(operation.key);
   const std::size_t healthy = healthy_owners(partition);
   const std::uint32_t copies = world_.copies_wanted();
-  const auto reaches = [&](Consistency level) {
-    return healthy >=
-           (level == Consistency::local_quorum ? copies : replicas_needed(level, copies));
+  const auto needed = [copies](Consistency level) -> std::size_t {
+    return level == Consistency::local_quorum ? copies : replicas_needed(level, copies);
   };
-  const bool reads = operation.kind == OperationKind::read;
-  const bool reads_first = !reads && schedule_.client.read_first;
-  if (!reaches(operation.level) || (reads_first && !reaches(schedule_.client.read))) return false;
+  const std::optional<Consistency> read = read_level_of(operation, schedule_.client);
+  if (healthy == 0 || healthy < needed(operation.level) || (read && healthy < needed(*read)))
+    return &excuse::kTooFewOwners;
   // During a move, an operation needs its level among both the old and the new owners.
-  if (const Move* const move = world_.map().move_of(partition)) {
+  const Move* const move = world_.map().move_of(partition);
+  if (move != nullptr) {
     for (const NodeId end : {move->from, move->to}) {
-      if (!end.is_none() && !is_in_core(end)) return false;
+      if (!end.is_none() && !is_in_core(end)) return &excuse::kPartitionMoving;
     }
   }
   // A fenced replica may wait for a source that is outside the core.
-  return !(reads || reads_first) || schedule_.node.sync.gate == GateMode::open ||
-         !core().has_outsider;
+  if (!read || schedule_.node.sync.gate == GateMode::open || !core().has_outsider) return nullptr;
+  const auto is_fenced = [&](NodeId node) {
+    const auto closed = fenced_.find(node);
+    return is_in_core(node) && closed != fenced_.end() && closed->second.contains(partition);
+  };
+  const auto fenced =
+      static_cast<std::size_t>(std::ranges::count_if(world_.map().owners_of(partition), is_fenced));
+  const bool is_move_fenced = move != nullptr && (is_fenced(move->from) || is_fenced(move->to));
+  return healthy - fenced < needed(*read) || is_move_fenced ? &excuse::kReadFenced : nullptr;
 }
 
-std::optional<Duration> MachineView::time_to_serve(const Operation& operation) const {
+TimeBound MachineView::time_without_leader(const Operation& operation) const {
+  TimeBound bound = time_to_elect();
+  add_excuse(bound, why_no_quorum(operation));
+  const std::optional<Consistency> read = read_level_of(operation, schedule_.client);
+  if (!read) return bound;
+  const SyncOptions& sync = schedule_.node.sync;
+  const Duration trip = usual_round_trip(schedule_, Purpose::repair).value_or(0s);
+  // Each try starts the read again, so it must outlast the repair that the read waits for.
+  if (replicas_needed(*read, world_.copies_wanted()) > 1 && has_blocking_read_repair(sync) &&
+      schedule_.client.try_timeout < trip + schedule_.disk.sync.max)
+    add_excuse(bound, &excuse::kSlowReadRepair);
+  if (sync.gate == GateMode::open) return bound;
+  // Each mechanism queues a repair of each partition, whose first try may find no repaired source.
+  const auto turns = static_cast<std::int64_t>(world_.map().partition_count() *
+                                               sync.mechanisms.size() / sync.fetches_in_flight);
+  const Duration queue =
+      std::chrono::ceil<std::chrono::milliseconds>(turns * (sync.retry_backoff + 4 * trip));
+  bound.time += queue + time_to_copy() + sync.fetch_attempts * sync.fetch_timeout;
+  return bound;
+}
+
+TimeBound MachineView::time_to_serve(const Operation& operation) const {
   constexpr Duration kOfExternalSystems = 30s;
-  const Address client = kernel_.address_of(operation.id.client);
-  const auto is_reached = [&](NodeId node) {
-    return are_connected(client, kernel_.address_of(node));
-  };
-  if (core().nodes.empty() || !round_trip_ || !std::ranges::all_of(core().nodes, is_reached))
-    return std::nullopt;
-  if (!world_.system().has_node_options) return kOfExternalSystems;
-  // A coordinator drops a request that its own clock shows as expired.
-  const ClockLedger::Errors clocks = world_.clocks().errors(
-      {schedule_.cluster.nodes, schedule_.cluster.clients}, {operation.invoked, kernel_.now()});
-  if (!world_.clocks().are_true() && clocks.most - clocks.least >= schedule_.client.try_timeout / 2)
-    return std::nullopt;
-  const PartitionId partition = world_.partition_of_key(operation.key);
-  std::optional<Duration> wait;
+  if (!world_.system().has_node_options) {
+    TimeBound bound{kOfExternalSystems, core().excuse};
+    if (!round_trip_) add_excuse(bound, &excuse::kLossyNetwork);
+    return bound;
+  }
+  TimeBound bound;
   if (operation.kind == OperationKind::configure) {
-    wait = time_to_lead(std::nullopt);
-  } else if (!replication_of(schedule_.node).has_leader) {
-    if (has_quorum_for(operation)) wait = time_to_lead(std::nullopt);
-    const SyncOptions& sync = schedule_.node.sync;
-    // Each mechanism queues a repair of each partition, whose first try may find no repaired
-    // source.
-    const auto turns = static_cast<std::int64_t>(world_.map().partition_count() *
-                                                 sync.mechanisms.size() / sync.fetches_in_flight);
-    const Duration trip = usual_round_trip(schedule_, Purpose::repair).value_or(*round_trip_);
-    const Duration queue = turns * (sync.retry_backoff + 4 * trip);
-    const bool reads = operation.kind == OperationKind::read || schedule_.client.read_first;
-    const Consistency level =
-        operation.kind == OperationKind::read ? operation.level : schedule_.client.read;
-    // Each try starts the read again, so it must outlast the repair that the read waits for.
-    if (reads && replicas_needed(level, world_.copies_wanted()) > 1 &&
-        has_blocking_read_repair(sync) &&
-        schedule_.client.try_timeout < trip + schedule_.disk.sync.max)
-      return std::nullopt;
-    if (wait && sync.gate != GateMode::open && reads)
-      *wait += queue + time_to_copy() + sync.fetch_attempts * sync.fetch_timeout;
-  } else if (!needs_.may_need_operator && healthy_owners(partition) >= needs_.owners) {
-    wait = time_to_lead(partition);
+    bound = time_to_elect();
+  } else if (replication_of(schedule_.node).has_leader) {
+    bound = time_with_leader(world_.partition_of_key(operation.key));
+  } else {
+    bound = time_without_leader(operation);
+  }
+  // A coordinator drops a request that its own clock shows as expired.
+  if (!world_.clocks().are_true()) {
+    const ClockLedger::Errors clocks = world_.clocks().errors(
+        {schedule_.cluster.nodes, schedule_.cluster.clients}, {operation.invoked, kernel_.now()});
+    if (clocks.most - clocks.least >= schedule_.client.try_timeout / 2)
+      add_excuse(bound, &excuse::kClockSkew);
   }
   const Duration retry = schedule_.network.stream.rto_max + schedule_.node.sync.retry_backoff;
-  return wait ? std::optional(*wait + std::max(retry, schedule_.node.sync.fetch_timeout))
-              : std::nullopt;
+  bound.time += std::max(retry, schedule_.node.sync.fetch_timeout);
+  return bound;
 }
 
-std::size_t MachineView::tries_at_core(ClientId client) const {
-  const std::vector<Address> tried = client_program(kernel_, client).tried();
-  std::ptrdiff_t tries = 0;
-  for (const NodeId node : core().nodes)
-    tries += std::ranges::count(tried, kernel_.address_of(node));
-  return static_cast<std::size_t>(tries);
+const Excuse* MachineView::why_unreachable(ClientId client) const {
+  const auto is_reached = [&](NodeId node) {
+    return are_connected(kernel_.address_of(client), kernel_.address_of(node));
+  };
+  return std::ranges::all_of(core().nodes, is_reached) ? core().excuse : &excuse::kClientCutOff;
+}
+
+NodeId MachineView::node_at(Address address) const {
+  // A node that has never moved has its number as its address.
+  if (kernel_.address_of(NodeId(address.value)) == address) return NodeId(address.value);
+  for (const auto& [id, node] : world_.nodes()) {
+    if (kernel_.address_of(id) == address) return id;
+  }
+  return {};
+}
+
+void MachineView::watch(ClientId client, ClientWatcher& watcher) const {
+  watcher_ = &watcher;
+  client_program(kernel_, client).watch_tries([this](const Operation& operation, Address target) {
+    watcher_->on_try(kernel_.now(), kernel_.events(), operation, node_at(target));
+  });
 }
 
 std::uint32_t MachineView::failure_limit() const {

@@ -1,12 +1,15 @@
 // Answers the checkers' questions about the machines (sim/invariants/machines.hpp). Every reason
-// for which a healthy majority owes no service is in this file.
+// for which a healthy majority owes no service is in this file, and is returned as an excuse.
 #pragma once
 
 #include <map>
+#include <set>
+#include <tl/expected.hpp>
 #include <vector>
 
 #include "protocols/replication/replication.hpp"
 #include "sim/invariants/machines.hpp"
+#include "sim/invariants/world/stopped_followers.hpp"
 #include "sim/run/observers/observer.hpp"
 
 namespace rejoin::sim {
@@ -20,24 +23,30 @@ class MachineView final : public Machines, public RunObserver {
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
 
   [[nodiscard]] const HealthyCore& core() const override;
-  [[nodiscard]] std::optional<Duration> time_to_serve(const Operation& operation) const override;
-  [[nodiscard]] std::optional<Duration> time_to_lead(
-      std::optional<PartitionId> partition) const override;
-  [[nodiscard]] std::optional<Duration> time_to_detect() const override;
-  [[nodiscard]] std::size_t tries_at_core(ClientId client) const override;
+  [[nodiscard]] TimeBound time_to_serve(const Operation& operation) const override;
+  [[nodiscard]] TimeBound time_to_lead(std::optional<PartitionId> partition) const override;
+  [[nodiscard]] TimeBound time_to_detect() const override;
+  [[nodiscard]] const Excuse* why_unreachable(ClientId client) const override;
+  void watch(ClientId client, ClientWatcher& watcher) const override;
   [[nodiscard]] std::uint32_t failure_limit() const override;
   [[nodiscard]] std::uint64_t backlog_bytes() const override { return needs_.log_bytes; }
   [[nodiscard]] const Params* hint_params() const override;
   [[nodiscard]] std::uint64_t disk_space(NodeId node, std::string_view prefix) const override;
 
  private:
-  [[nodiscard]] std::vector<NodeId> unimpaired_nodes() const;
-  [[nodiscard]] HealthyCore find_core() const;
+  bool note_replica_state(NodeId node, const Fact& fact);
+  void notify_watcher();
+  [[nodiscard]] NodeId node_at(Address address) const;
+  [[nodiscard]] tl::expected<std::vector<NodeId>, const Excuse*> unimpaired_nodes() const;
+  [[nodiscard]] tl::expected<HealthyCore, const Excuse*> find_core() const;
   [[nodiscard]] bool is_majority(const std::vector<NodeId>& nodes) const;
   [[nodiscard]] bool is_in_core(NodeId node) const;
   [[nodiscard]] bool are_connected(Address a, Address b) const;
   [[nodiscard]] Duration time_to_copy() const;
-  [[nodiscard]] bool has_quorum_for(const Operation& operation) const;
+  [[nodiscard]] TimeBound time_to_elect() const;
+  [[nodiscard]] TimeBound time_with_leader(PartitionId partition) const;
+  [[nodiscard]] TimeBound time_without_leader(const Operation& operation) const;
+  [[nodiscard]] const Excuse* why_no_quorum(const Operation& operation) const;
   [[nodiscard]] std::size_t healthy_owners(PartitionId partition) const;
 
   const Schedule& schedule_;
@@ -51,7 +60,11 @@ class MachineView final : public Machines, public RunObserver {
   std::vector<fact::FaultInjected> in_force_;
   std::map<Address, MonotonicTime> published_;  // when the cluster committed each new address
   MonotonicTime disturbed_{};
+  MonotonicTime harmed_{};  // see HealthyCore::healthy_since
   bool is_rolled_back_ = false;
+  std::map<NodeId, std::set<PartitionId>> fenced_;
+  StoppedFollowers stopped_;
+  mutable ClientWatcher* watcher_ = nullptr;
   mutable std::optional<HealthyCore> core_;  // until something changes
 };
 

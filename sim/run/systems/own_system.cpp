@@ -26,7 +26,8 @@ constexpr FactSet kOfMachines =
     fact_set<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
              fact::DiskBackedUp, fact::DiskRestored, fact::FaultInjected, fact::FaultEnded,
              fact::SyncRequested, fact::SyncCompleted, fact::MessageRejected,
-             fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned>();
+             fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned,
+             fact::ContextRequested>();
 constexpr FactSet kOfReplicas =
     fact_set<fact::Claimed, fact::LeadingShown, fact::Logged, fact::ProgramFailed,
              fact::ReplayMayDiffer, fact::RecordWritten, fact::StoreDurable,

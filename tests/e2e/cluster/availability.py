@@ -38,6 +38,57 @@ class LastingFaults(Case):
         self.passing(f"{sites}timeline: [{{ at: 1s, site-down: b }}, {LOAD}]\n{SERVES}")
 
 
+class ClientsView(Case):
+    @staticmethod
+    def scenario(store, fault, within="0s", load="for: 60s, think: 500ms"):
+        return f"""cluster: {{ partitions: 1 }}
+membership: {{ remove-after: never }}
+{store}
+timeline: [write: key-1, {{ at: 2s, background: true, workload: {{ keys: key-1, {load} }} }}, {{ at: 5s, {fault} }}]
+check: [majority-serves: {{ within: {within} }}]
+"""
+
+    def text(self, scenario, *flags):
+        return " ".join(rejoin("run", self.file(scenario), *flags).stdout.split())
+
+    def test_an_operation_that_waits_through_the_outage_counts(self):
+        store = "replicate: primary\nclient: { timeout: 1m, try-timeout: 30s }"
+        for fault in "crash: primary(key-1)", "pause: primary(key-1), for: 4s":
+            self.assertEqual(self.broken(self.scenario(store, fault, "3s")), {"majority-serves"})
+        self.assertEqual(self.broken(self.scenario(store, fault, "5s")), set())
+
+    def test_neither_maintenance_nor_a_backlog_extends_a_stated_bound(self):
+        store = "versions: hlc\nclient: { write: all }\nhost: { service: 10us }"
+        for steps in ("crash: node-3, for: 8s }, { at: 9s, backup: node-1",
+                      "isolate: node-3, for: 12s }, { at: 5s, pause: node-3, for: 4s"):
+            self.assertEqual(self.broken(self.scenario(store, steps, "6s")), {"majority-serves"})
+
+    def test_think_time_does_not_count(self):
+        self.passing(self.scenario("replicate: raft", "crash: primary(key-1)", "5s", "for: 60s, think: 12s"))
+
+    def test_no_setting_exempts_a_stated_bound(self):
+        deaf = "isolate: { target: primary(key-1), direction: in }"
+        for store, fault, code in (("versions: hlc\nclient: { write: all }", "crash: node-3", "too-few-owners"),
+                                   ("replicate: raft\nraft: { check-quorum: false }", deaf, "one-way-cut")):
+            self.assertEqual(self.broken(self.scenario(store, fault, "15s")), {"majority-serves"})
+            self.assertIn(f"Excused: {code} (", self.text(self.scenario(store, fault)))
+
+    def test_reads_are_checked_while_the_fences_are_open(self):
+        for within in "0s", "5s":
+            self.passing(self.scenario("sync: cassandra", "crash: node-3", within, "for: 3m, think: 2s, mix: { read: 100% }"))
+
+    def test_a_step_that_names_the_dead_node_asks_nothing_of_the_majority(self):
+        steps = "[{ at: 1s, crash: node-3 }, { write: { keys: [a, b], via: node-3 } }, { write: a }]"
+        self.passing(f"timeline: {steps}\ncheck: [majority-serves: {{ within: 3s }}]\n")
+
+    def test_the_report_states_the_derived_bound(self):
+        lasting = self.scenario("replicate: raft", "crash: node-3")
+        bound = f"{self.passing(lasting)['scope']['bounds_ns']['majority-serves'] // 10**6}ms"
+        self.assertIn(f"majority-serves (within {bound})", self.text(lasting))
+        self.assertIn(f"held (within {bound})", self.text(lasting, "-v"))
+        self.assertRegex(self.text(self.scenario("replicate: raft", "crash: node-3, for: 2s")), f"^VACUOUS.* for {bound}")
+
+
 class CorrectSystems(Case):
     def test_heavy_loss_has_no_bound(self):
         self.assertEqual(self.broken(f"network: {{ loss: 30% }}\ntimeline: [{{ at: 1s, crash: node-3 }}, {LOAD}]\n{SERVES}"), set())

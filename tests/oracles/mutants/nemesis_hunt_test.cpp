@@ -86,6 +86,7 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
   // Some three times what the first stretch of seeds took when the scenario was made: whoever
   // weakens the search by more than that is told.
   const std::map<std::string, std::uint64_t> budgets = {
+      {"client-drops-reply", 3},
       {"cluster-apply-twice", 10},
       {"cluster-drained-node-returns", 10},
       {"cluster-failures-never-reset", 30},

@@ -2,6 +2,9 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
+#include <utility>
 
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/health_views.hpp"
@@ -39,40 +42,55 @@ class FailoverIsTimely final : public Invariant {
   }
 
  private:
+  struct Lack {
+    const char* code;
+    std::string message;
+    MonotonicTime since;
+  };
+
+  void require(FactTime now, const Lack& lack, TimeBound bound) {
+    const HealthyCore& core = aftermath().machines->core();
+    const MonotonicTime since = std::max(lack.since, core.since);
+    if (now.at - since <= bound.time) return;
+    if (!bound && !excused_lacks_.emplace(since, lack.message).second) return;
+    count_judgement(bound ? 1 : 0);
+    std::string message =
+        lack.message + " from " + to_seconds_text(since) + " to " + to_seconds_text(now.at);
+    Evidence evidence;
+    if (!core.nodes.empty()) {
+      message += ", although " + list_text(core.nodes) + " stayed healthy";
+      evidence.add(core.since, list_text(core.nodes), "run and reach each other from now on");
+    }
+    report(now.at, now.event,
+           {.says = message + ", and the timeouts allow " + rejoin::to_text(bound.time),
+            .evidence = evidence.lines(),
+            .code = lack.code,
+            .fields = Details()
+                          .add("healthy", core.nodes)
+                          .add("since", since)
+                          .add("within", MonotonicTime(bound.time))
+                          .take(),
+            .excuse = bound.excuse});
+  }
+
   void review(FactTime now, const World& world) {
     const Machines* const machines = aftermath().machines;
-    if (machines == nullptr || machines->core().nodes.empty()) return;
+    if (machines == nullptr) return;
     const HealthyCore& core = machines->core();
+    if (core.nodes.empty() && !world.leader().is_none()) {
+      led_ = now.at;
+      return;
+    }
     const auto is_healthy = [&core](NodeId node) {
       return std::ranges::binary_search(core.nodes, node);
-    };
-    const auto require = [&](MonotonicTime since, std::optional<Duration> bound, const char* code,
-                             const std::string& lack) {
-      since = std::max(since, core.since);
-      if (!bound || now.at - since <= *bound) return;
-      count_judgement();
-      report(now.at, now.event,
-             {.says = lack + " from " + to_seconds_text(since) + " to " + to_seconds_text(now.at) +
-                      ", although " + list_text(core.nodes) +
-                      " stayed healthy, and the timeouts allow " + rejoin::to_text(*bound),
-              .evidence = Evidence()
-                              .add(core.since, list_text(core.nodes),
-                                   "run and reach each other from now on")
-                              .lines(),
-              .code = code,
-              .fields = Details()
-                            .add("healthy", core.nodes)
-                            .add("since", since)
-                            .add("within", MonotonicTime(*bound))
-                            .take()});
     };
     if (core.has_outsider && core.since != MonotonicTime{} && is_healthy(world.leader()) &&
         machines->time_to_lead(std::nullopt))
       count_judgement();
     const NodeId leader = world.leader();
     if (!is_healthy(leader))
-      return require(led_, machines->time_to_lead(std::nullopt), "no-leader",
-                     "the cluster had no leader");
+      return require(now, {"no-leader", "the cluster had no leader", led_},
+                     machines->time_to_lead(std::nullopt));
     led_ = now.at;
     // The other bounds are long, and a review of all partitions is not cheap.
     if (now.at < next_review_) return;
@@ -80,8 +98,10 @@ class FailoverIsTimely final : public Invariant {
     for (const fact::MemberInfo& member : world.members()) {
       if (is_healthy(member.node) || views_.entry_of(leader, member).health == fact::Health::down)
         continue;
-      require(std::max(elected_, world.node(member.node).member_since), machines->time_to_detect(),
-              "undetected", "the leader did not declare " + to_name(member.node) + " down");
+      require(now,
+              {"undetected", "the leader did not declare " + to_name(member.node) + " down",
+               std::max(elected_, world.node(member.node).member_since)},
+              machines->time_to_detect());
     }
     for (PartitionId p(0); world.has_primaries() && p.value < world.partition_count();
          p = p.next()) {
@@ -94,21 +114,24 @@ class FailoverIsTimely final : public Invariant {
                           (is_healthy(primary) ||
                            (world.logs().voters_of(p) != nullptr && !world.node(primary).member &&
                             std::ranges::all_of(core.nodes, is_linked)));
-      const std::optional<Duration> bound = is_led ? std::nullopt : machines->time_to_lead(p);
-      if (!bound) {
+      if (is_led) {
         leaderless_.erase(p);
         continue;
       }
-      require(leaderless_.try_emplace(p, now.at).first->second, bound, "no-primary",
-              to_name(p) + " had no leader");
+      // The time starts again when an excuse begins or ceases to apply.
+      const TimeBound bound = machines->time_to_lead(p);
+      auto& [since, excuse] = leaderless_.try_emplace(p, now.at, bound.excuse).first->second;
+      if (std::exchange(excuse, bound.excuse) != bound.excuse) since = now.at;
+      require(now, {"no-primary", to_name(p) + " had no leader", since}, bound);
     }
   }
 
   HealthViews views_;
-  MonotonicTime led_{};  // when the cluster was last seen with a healthy leader
+  MonotonicTime led_{};  // when the cluster was last seen with a leader
   MonotonicTime elected_{};
   MonotonicTime next_review_{};
-  std::map<PartitionId, MonotonicTime> leaderless_;  // since when
+  std::map<PartitionId, std::pair<MonotonicTime, const Excuse*>> leaderless_;  // since when
+  std::set<std::pair<MonotonicTime, std::string>> excused_lacks_;  // Each is counted once.
 };
 
 [[maybe_unused]] const bool registered = register_invariant<FailoverIsTimely>(

@@ -10,8 +10,8 @@ struct FakeMachines final : Machines {
   Schedule schedule;
   HealthyCore healthy{
       .nodes = {NodeId(1), NodeId(2)}, .since = MonotonicTime(1ms), .has_outsider = true};
-  std::optional<Duration> bound = 10s;
-  std::size_t tries = 3;
+  TimeBound bound{10s};
+  mutable ClientWatcher* watcher = nullptr;
   std::optional<Params> hints;
   std::map<std::string_view, std::uint64_t> files;
 
@@ -24,10 +24,11 @@ struct FakeMachines final : Machines {
   }
 
   const HealthyCore& core() const override { return healthy; }
-  std::optional<Duration> time_to_serve(const Operation&) const override { return bound; }
-  std::optional<Duration> time_to_lead(std::optional<PartitionId>) const override { return bound; }
-  std::optional<Duration> time_to_detect() const override { return bound; }
-  std::size_t tries_at_core(ClientId) const override { return tries; }
+  TimeBound time_to_serve(const Operation&) const override { return bound; }
+  TimeBound time_to_lead(std::optional<PartitionId>) const override { return bound; }
+  TimeBound time_to_detect() const override { return bound; }
+  const Excuse* why_unreachable(ClientId) const override { return healthy.excuse; }
+  void watch(ClientId, ClientWatcher& given) const override { watcher = &given; }
   std::uint32_t failure_limit() const override { return 3; }
   std::uint64_t backlog_bytes() const override { return 0; }
   const Params* hint_params() const override { return hints ? &*hints : nullptr; }
