@@ -52,6 +52,10 @@ inline constexpr Excuse kRolledBack{"rolled-back",
 inline constexpr Excuse kClientCutOff{"client-cut-off",
                                       "a client was paused, or cut off from a healthy node"};
 
+// A time limit says when service resumes, and not when it first begins.
+inline constexpr Excuse kStartingUp{"starting-up",
+                                    "clients waited for their first success, before any fault"};
+
 // The settings imply no time limit. These never excuse a limit that the file states.
 inline constexpr Excuse kLossyNetwork{"lossy-network",
                                       "the network is set to lose more than 2% of its messages"};
@@ -92,7 +96,7 @@ inline constexpr const Excuse* kAll[] = {
     &kClockSkew,         &kTooFewOwners,     &kNoCandidate,
     &kNoDetector,        &kOneWayCut,        &kPartitionMoving,
     &kReadFenced,        &kFollowerStopped,  &kSlowReadRepair,
-    &kSlowRetries};
+    &kSlowRetries,       &kStartingUp};
 
 }  // namespace excuse
 

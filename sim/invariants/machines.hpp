@@ -26,6 +26,7 @@ struct HealthyCore {
   const Excuse* excuse = nullptr;  // why `nodes` is empty
   // Like `since`, but without harmless steps, and without time for a host to work off a backlog.
   MonotonicTime healthy_since{};
+  bool is_before_faults = false;  // Only harmless steps have been injected so far.
 };
 
 // A time limit that follows from the settings. With an excuse, they do not promise it for this

@@ -158,6 +158,7 @@ void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
   disturbed_ = std::max(disturbed_, kernel_.now());
   const FaultTraits& traits = announced_.traits;
   if (!traits.is_harmless) harmed_ = kernel_.now();
+  has_had_fault_ |= !traits.is_harmless;
   is_rolled_back_ |= traits.rolls_back;
   // The shadow state already shows which processes such a fault has killed.
   const bool only_kills =
@@ -247,6 +248,7 @@ const HealthyCore& MachineView::core() const {
     core_ =
         found ? *found
               : HealthyCore{.since = disturbed_, .excuse = found.error(), .healthy_since = harmed_};
+    core_->is_before_faults = !has_had_fault_;
   }
   return *core_;
 }

@@ -61,6 +61,7 @@ class MachineView final : public Machines, public RunObserver {
   std::map<Address, MonotonicTime> published_;  // when the cluster committed each new address
   MonotonicTime disturbed_{};
   MonotonicTime harmed_{};  // see HealthyCore::healthy_since
+  bool has_had_fault_ = false;
   bool is_rolled_back_ = false;
   std::map<NodeId, std::set<PartitionId>> fenced_;
   StoppedFollowers stopped_;

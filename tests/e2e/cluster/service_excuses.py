@@ -72,6 +72,13 @@ class OfFaults(Excuses):
             self.check(code, steps, ALL)
 
 
+class OfStartUp(Excuses):
+    def test_the_first_election_is_no_outage(self):
+        settings = ("sync=cockroach", f"check=[{NAME}: {{ within: 500ms }}]")
+        self.check("starting-up", ["write: key-1", "at: 20s, read: key-1", "write: key-5",
+                                   "write: key-5"], settings)
+
+
 class OfSettings(Excuses):
     def check(self, code, steps, settings):
         super().check(code, steps, settings)

@@ -80,7 +80,9 @@ def nanoseconds(text):
 
 
 def findings(report, key):
-    return [each["says"] for each in report[key] if each["invariant"] == NAME]
+    """The oracle looks only at the time after the fault, so the start-up may have an excuse."""
+    return [each["says"] for each in report[key]
+            if each["invariant"] == NAME and each.get("excuse") != "starting-up"]
 
 
 def compare(binary, scenario):

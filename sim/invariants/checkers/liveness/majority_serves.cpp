@@ -241,7 +241,11 @@ class MajorityServes final : public Invariant, private ClientWatcher {
     // a node, unless the step names one.
     const NodeId via = open.operation.via;
     if (is_built_in() ? !via.is_none() && is_outsider(via) : is_outsider(open.target)) return;
-    open.stall = &stall_of(service_of(open.operation), bound.excuse);
+    Service& service = service_of(open.operation);
+    // This excuses only the wait, so case 2 still finds a system that never serves.
+    if (bound && core_.is_before_faults && service.last_success == MonotonicTime{})
+      open.bound.excuse = &excuse::kStartingUp;
+    open.stall = &stall_of(service, open.bound.excuse);
     open.stall->advance(at);
     ++open.stall->waiting_clients;
   }
