@@ -98,12 +98,16 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
     search_reports availability
     rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
-    procedures write_fates fault_ends first_screen omissions)
+    procedures write_fates fault_ends first_screen omissions absent_replicas)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
 rejoin_test("e2e/cluster: excuses" TIER extended TARGETS rejoin-hunt
   COMMAND python3 -B ${here}/e2e/cluster/excuses.py $<TARGET_FILE:rejoin-hunt>)
+rejoin_test("e2e/cluster: excuses for outages" TIER extended TARGETS rejoin-hunt
+  COMMAND python3 -B ${here}/e2e/cluster/service_excuses.py $<TARGET_FILE:rejoin-hunt>)
+rejoin_test("oracles/availability: majority-serves agrees with the client history" TIER extended
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/availability/run.py ${rejoin})
 rejoin_test("e2e/cluster: later faults, limits and expectations hide no failure" TIER extended
   TARGETS rejoin-hunt COMMAND python3 -B ${here}/e2e/cluster/monotonic_verdicts.py $<TARGET_FILE:rejoin-hunt>)
 rejoin_test("e2e/cluster: everything" TIER extended TARGETS rejoin
@@ -231,6 +235,8 @@ if(REJOIN_REAL)
     rejoin_test("e2e/servers: operators, ${subject}" TIER default TARGETS rejoin
       COMMAND python3 -B ${here}/e2e/servers/operators.py ${rejoin} ${subject})
   endforeach()
+  rejoin_test("e2e/servers: outages of external systems" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
   rejoin_test("e2e/servers: the example drivers name what they cannot do" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/drivers.py ${rejoin} Causes)
   rejoin_test("e2e/servers: the SQL driver serves the models" TIER extended TARGETS rejoin

@@ -37,7 +37,9 @@ Table table_of_checks(const CampaignRecord& record, const VerdictScope::Runs& ro
   if (has_withdrawn) out.columns.push_back({"partly or fully withdrawn", Align::right});
   for (const auto& [name, seeds] : rows) {
     const Paint paint = is_rare(seeds, scope.counted_runs) ? Paint::warn : Paint::plain;
-    out.rows.push_back({{name}, {grouped(seeds)}, {seed_share(seeds, scope.counted_runs), paint}});
+    out.rows.push_back({{name + ScopeReport{record.judged, scope}.bound_suffix(name)},
+                        {grouped(seeds)},
+                        {seed_share(seeds, scope.counted_runs), paint}});
     if (!has_withdrawn) continue;
     const auto gap = scope.withdrawn.find(name);
     out.rows.back().push_back(
