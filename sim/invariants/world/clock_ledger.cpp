@@ -7,9 +7,9 @@ namespace rejoin::sim {
 namespace {
 
 Duration wall_error_after(Duration elapsed, const fact::ClockChanged& clock) {
-  using Int128 = __int128;
-  constexpr Int128 kErrorMax = INT64_MAX / 4;  // leaves room for sums
-  const Int128 drift = Int128(elapsed.count()) * clock.wall_drift_ppm / 1'000'000;
+  using Wide = __int128;
+  constexpr Wide kErrorMax = INT64_MAX / 4;  // leaves room for sums
+  const Wide drift = Wide(elapsed.count()) * clock.wall_drift_ppm / 1'000'000;
   return Duration(static_cast<std::int64_t>(
       std::clamp(clock.wall_error.count() + drift, -kErrorMax, kErrorMax)));
 }

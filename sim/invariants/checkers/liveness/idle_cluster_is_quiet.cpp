@@ -98,7 +98,7 @@ class IdleClusterIsQuiet final : public Invariant {
   // A group that has lost its majority rightly campaigns for ever.
   [[nodiscard]] bool can_elect(GroupId group) const {
     return group == kClusterGroup ||
-           aftermath().machines->time_to_lead(partition_with(group)).has_value();
+           aftermath().machines->time_to_lead(partition_with(group)).excuse == nullptr;
   }
 
   [[nodiscard]] static PartitionId partition_with(GroupId group) {
