@@ -26,6 +26,7 @@ Settings settings_of(const NodeOptions& options, const Params& params) {
                            : compares         ? Failover::longest_log
                                               : Failover::in_sync,
                .resume = params.get<bool>("resume"),
+               .resume_empty = params.get<bool>("resume_empty"),
                .lease = params.get<bool>("fence") ? 2 * options.raft.election.max : Duration{},
                .diverged = diverged == "copy"   ? Diverged::copy
                            : diverged == "stop" ? Diverged::stop
@@ -217,6 +218,9 @@ std::vector<Condition> conditions() {
           param_spec("resume", ParamType::flag, "false",
                      "a primary that restarts before it is declared down goes on, with whatever "
                      "data it has"),
+          param_spec("resume_empty", ParamType::flag, "true",
+                     "`resume` also applies to a primary whose data was wiped; false elects a "
+                     "replica instead"),
           param_spec("fence", ParamType::flag, "true",
                      "a primary stops serving when it has not heard the controller for two "
                      "election timeouts"),

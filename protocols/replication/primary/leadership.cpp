@@ -44,9 +44,11 @@ class Decision {
     const Holder primary = next_.primary;
     const bool is_live = in_.live.contains(primary.node);
     const bool has_restarted = is_live && latest(primary) != primary;
-    if (has_restarted && settings_.resume) appoint(latest(primary));
+    const bool resumes =
+        settings_.resume && (settings_.resume_empty || latest(primary).disk == primary.disk);
+    if (has_restarted && resumes) appoint(latest(primary));
     follow_restarts_and_failures();
-    if (!is_live || (has_restarted && !settings_.resume)) elect();
+    if (!is_live || (has_restarted && !resumes)) elect();
     return next_;
   }
 

@@ -24,7 +24,8 @@ struct Settings {
   bool unclean = false;
   Failover failover = Failover::in_sync;
   bool resume = false;
-  Duration lease{};  // zero: the primary is not fenced
+  bool resume_empty = true;  // `resume` also applies to a primary that has lost its store
+  Duration lease{};          // zero: the primary is not fenced
   Diverged diverged = Diverged::truncate;
   Duration copy_delay{};
   bool durable_log = true;

@@ -13,7 +13,8 @@ namespace {
         "The primary syncs a write and acknowledges it alone (synchronous_commit on, no "
         "synchronous_standby_names). Patroni fails over when the leader's key expires after 30 s "
         "(ttl), checking every 10 s (loop_wait), to the standby with the most log. A primary that "
-        "cannot renew its key demotes itself, and one that restarts in time goes on. A diverged "
+        "cannot renew its key demotes itself, and one that restarts in time goes on, unless its "
+        "data directory is empty. A diverged "
         "server is rewound (use_pg_rewind in the sample configuration; without it, set diverged: "
         "stop). The log is streamed, and an idle standby reports every 10 s "
         "(wal_receiver_status_interval). Differences from PostgreSQL and Patroni: (1) Each "
@@ -28,7 +29,7 @@ namespace {
         "of Patroni's requests to etcd. Sources: the PostgreSQL manual on replication and "
         "pg_rewind; Patroni's dynamic configuration settings and postgres0.yml.",
     .settings = R"(
-replicate: { primary: { acks: primary, failover: longest-log, resume: true,
+replicate: { primary: { acks: primary, failover: longest-log, resume: true, resume-empty: false,
                         fence: true, diverged: truncate, poll: 10s } }
 store: { fsync: always }
 membership: { interval: 10s, timeout: 2s, failures: 3, concurrent-checks: true,

@@ -75,6 +75,20 @@ check: [no-stale-read-after-repair]
                 self.assertEqual((report["metrics"]["stale_reads"], report["metrics"]["resurrections"]), (1, 0))
                 self.assertEqual(list(report["scope"]["uncovered"]), ["stale_reads"])
 
+    def test_a_wiped_primary_gives_way_to_a_standby_under_patroni(self):
+        scenario = """
+cluster: { partitions: 1 }
+sync: postgres
+limits: { audit: true }
+timeline:
+  - { at: 1s, write: a }
+  - { at: 5s, restart: { target: primary(a), wipe: data } }
+  - { at: 30s, read: a }
+check: [acknowledged-writes-survive]
+"""
+        self.passing(scenario)
+        self.assertIn("acknowledged-writes-survive", self.broken(scenario, "replicate.primary.resume-empty=true"))
+
     def test_without_a_log_nothing_brings_the_delete_later(self):
         self.assertEqual(self.broken(self.LAGGING, "replicate=quorum"), {"no-resurrection"})
 
