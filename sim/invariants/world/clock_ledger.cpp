@@ -7,9 +7,9 @@ namespace rejoin::sim {
 namespace {
 
 Duration wall_error_after(Duration elapsed, const fact::ClockChanged& clock) {
-  using Wide = __int128;
-  constexpr Wide kErrorMax = INT64_MAX / 4;  // leaves room for sums
-  const Wide drift = Wide(elapsed.count()) * clock.wall_drift_ppm / 1'000'000;
+  using Signed = __int128;
+  constexpr Signed kErrorMax = INT64_MAX / 4;  // leaves room for sums
+  const Signed drift = Signed(elapsed.count()) * clock.wall_drift_ppm / 1'000'000;
   return Duration(static_cast<std::int64_t>(
       std::clamp(clock.wall_error.count() + drift, -kErrorMax, kErrorMax)));
 }
