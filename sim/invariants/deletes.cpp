@@ -22,6 +22,11 @@ bool lags_behind_delete(const World& world, const Operation& read, const Operati
   };
   const PartitionId partition = world.partition_of_key(read.key);
   if (world.is_led(partition) && keeps_value(world.primary_of(partition))) return false;
+  // A loss remains one while the partition has no leader.
+  for (const WriteFate& fate :
+       world.durability().fates_of(world, *world.history_of(read.key), /*is_over=*/false)) {
+    if (fate.write->id == remove.id && fate.state == WriteFate::State::lost) return false;
+  }
   const NodeId replica = server_of(read);
   if (!keeps_value(replica)) return true;
   const auto follows_delete = [&](const ShadowNode::Place& place) {

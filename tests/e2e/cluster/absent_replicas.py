@@ -108,6 +108,22 @@ check: [no-resurrection]
         self.assertEqual([each["node"] for each in report["violations"]], ["node-2", "node-3"])
         self.assertEqual(report["metrics"]["resurrections"], 1)
 
+    def test_a_lost_delete_is_resurrected_even_without_a_leader(self):
+        self.assertEqual(self.broken("""
+cluster: { partitions: 1, prefer-primary: node-1 }
+replicate: { primary: { acks: primary } }
+timeline:
+  - { write: a }
+  - { at: 5s, partition: [[node-1], [node-2, node-3]] }
+  - { delete: { keys: a, via: node-1 } }
+  - { crash: node-1 }
+  - { at: 1m, restart: { target: node-1, wipe: data } }
+  - { after: 1s, crash: nodes }
+  - { after: 1s, restart: node-2 }
+  - { after: 1s, read: { key: a, via: node-2, direct: true }, expect: value }
+check: [no-resurrection]
+"""), {"no-resurrection"})
+
 
 class HintWindow(Case):
     SCENARIO = """
