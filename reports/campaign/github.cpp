@@ -111,7 +111,8 @@ std::string campaign_github(const std::vector<CampaignRecord>& records) {
   }
   for (const CampaignRecord& record : records) {
     namespace report = campaign_report;
-    const std::string omissions = join(omission_sentences(record.scope.requests), "\n");
+    const std::string omissions =
+        join(brief_omission_sentences(record.scope, &RequestOutcome::is_ruled_out), "\n");
     if (omissions.empty()) continue;
     lines.push_back(fmt::format("::warning file={},title=Not exercised::{}\n",
                                 report::workflow_escaped(record.file, report::kInProperty),

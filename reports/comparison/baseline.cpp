@@ -19,8 +19,9 @@ std::vector<std::string> corrected_since(const ComparisonBaseline& baseline) {
   if (baseline.older_metrics || baseline.simulation_version < 9) out.emplace_back("min_copies");
   if (baseline.simulation_version < 9) {
     out.insert(out.end(), {"conflicts_lost", "lost_writes", "missing_keys", "missing_reads",
-                           "phantom_reads", "resurrections", "stale_reads"});
+                           "phantom_reads", "stale_reads"});
   }
+  if (baseline.simulation_version < 15) out.emplace_back("resurrections");
   if (baseline.metrics_version < 3) {
     out.insert(out.end(), {"operations_per_s", "redundant_after_ns", "repair_latency_p99_ns",
                            "unavailable_ns"});

@@ -99,7 +99,7 @@ std::vector<FaultTotal> fault_totals(const RunRecord& record) {
     total.of = fault.of;
     ++total.steps;
     const bool has_acted = fault.did != 0 || !fault.unfinished.empty() ||
-                           fault.command == FaultRecord::Command::failed;
+                           (fault.command == FaultRecord::Command::failed && !fault.may_miss);
     total.effective += fault.touched != 0 && has_acted ? 1U : 0U;
     total.touched += fault.touched;
     total.did += fault.did;

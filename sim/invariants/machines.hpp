@@ -56,13 +56,17 @@ class Machines {
   virtual ~Machines() = default;
 
   [[nodiscard]] virtual const HealthyCore& core() const = 0;
+  // Like core(), but a node with a gray fault of its own, such as a slow disk, is just outside the
+  // majority. No timeout gives a bound then, but the user can state one.
+  [[nodiscard]] virtual const HealthyCore& core_without_gray_nodes() const { return core(); }
   // These three count from HealthyCore::since. Without a partition, the leader is that of the
   // cluster.
   [[nodiscard]] virtual TimeBound time_to_serve(const Operation& operation) const = 0;
   [[nodiscard]] virtual TimeBound time_to_lead(std::optional<PartitionId> partition) const = 0;
   [[nodiscard]] virtual TimeBound time_to_detect() const = 0;
   // Null if there is a core and the client reaches all of it.
-  [[nodiscard]] virtual const Excuse* why_unreachable(ClientId client) const = 0;
+  [[nodiscard]] virtual const Excuse* why_unreachable(ClientId client,
+                                                      const HealthyCore& from) const = 0;
   // Reports the client's tries and all disturbances from now on. A run has one watcher at most,
   // which must last until its end.
   virtual void watch(ClientId client, ClientWatcher& watcher) const = 0;

@@ -49,6 +49,20 @@ WriteTally Anomalies::tally(const ReplicaReads* replica_reads, bool is_over) con
   return out;
 }
 
+void Anomalies::leave_fenced_writes_undecided(RunRecord& record,
+                                              const VerdictScope::Gap& why) const {
+  const auto is_fenced = [](const auto& each) { return !each.second.fenced.empty(); };
+  if (!record.scope.uncovered.contains("unavailable_writes") ||
+      std::ranges::none_of(world_.nodes(), is_fenced))
+    return;
+  for (const auto& [name, checks] : record.judged) {
+    const InvariantSpec* const spec = Invariants::find(name);
+    if (spec != nullptr && spec->traits.finds_lost_writes &&
+        std::ranges::count(record.violations, name, &Violation::invariant) == 0)
+      record.scope.undecided.try_emplace(name, why);
+  }
+}
+
 void Anomalies::add_to(RunRecord& record, const WriteTally& writes, bool has_read_replicas) const {
   const auto add = [&record](const char* name, std::uint64_t count) {
     if (count != 0) record.scope.uncovered[name].count = count;

@@ -25,6 +25,9 @@ class Anomalies final : public RunObserver {
   [[nodiscard]] WriteTally tally(const ReplicaReads* replica_reads, bool is_over) const;
   // The record has its violations.
   void add_to(RunRecord& record, const WriteTally& writes, bool has_read_replicas) const;
+  // Call it after add_to if recovery was cut short. An owner may yet lift its read fence without an
+  // unavailable write, which would then be lost.
+  void leave_fenced_writes_undecided(RunRecord& record, const VerdictScope::Gap& why) const;
 
  private:
   const World& world_;

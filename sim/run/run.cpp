@@ -18,6 +18,7 @@
 #include "sim/run/causes/outages.hpp"
 #include "sim/run/causes/provenance.hpp"
 #include "sim/run/check_counts.hpp"
+#include "sim/run/expectations.hpp"
 #include "sim/run/metrics/cluster_metrics.hpp"
 #include "sim/run/observers/activity.hpp"
 #include "sim/run/observers/command_watch.hpp"
@@ -461,6 +462,8 @@ class Runner final : public KernelListener {
     omit_implicit_checks();
     guarantees_.add_to(record_);
     anomalies_.add_to(record_, writes, aftermath_.replica_reads != nullptr);
+    if (end == End::recovering || end == End::cut_short)
+      anomalies_.leave_fenced_writes_undecided(record_, still_recovering(schedule_));
     record_.digest = kernel_.digest();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);

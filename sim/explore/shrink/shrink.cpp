@@ -547,6 +547,7 @@ class Shrinker {
 Bytes essence(Schedule schedule) {
   schedule.file.clear();
   schedule.about.clear();
+  schedule.requests.clear();
   schedule.expect.nothing = false;  // of `found`, which is written around it
   for (Step& step : schedule.timeline) step.where.clear();
   for (auto& [name, bound] : schedule.expect.metrics) bound.where.clear();

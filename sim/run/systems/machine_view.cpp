@@ -70,6 +70,18 @@ void add_excuse(TimeBound& bound, const Excuse* excuse) {
   if (bound.excuse == nullptr) bound.excuse = excuse;
 }
 
+// A fault that names clients is not confined to some nodes.
+bool names_clients(const Step& step) {
+  const auto is_of_clients = [](const Selector& each) {
+    return each.kind == Selector::Kind::client || each.kind == Selector::Kind::clients;
+  };
+  return std::ranges::any_of(
+      std::get<action::Inject>(step.action).params.all(), [&](const auto& param) {
+        const auto* const hosts = std::get_if<Selectors>(&param.second);
+        return hosts != nullptr && std::ranges::any_of(*hosts, is_of_clients);
+      });
+}
+
 }  // namespace
 
 MachineView::MachineView(const RunView& run, Kernel& kernel)
@@ -147,11 +159,15 @@ void MachineView::after_fact(MonotonicTime at, const FactSource& source, const F
     const auto has_ended = [ended](const auto& each) { return each.label == ended->label; };
     if (std::erase_if(in_force_, has_ended) != 0) harmed_ = at;
   }
-  if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact)) harmed_ = at;
+  // A node in a crash loop stays outside the majority, so its restarts buy the others no time.
+  const auto impairs_it = [&](const auto& each) { return contains(gray_nodes(each), source.node); };
+  if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact) &&
+      std::ranges::none_of(in_force_, impairs_it))
+    harmed_ = at;
   if (!is_any<fact::FaultInjected, fact::MembersApplied>(fact)) notify_watcher();
 }
 
-void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
+void MachineView::on_injected(const Step& step, const std::string& /*says*/,
                               const Injection& injection) {
   if (injection.touched == 0) return;
   core_.reset();
@@ -164,7 +180,9 @@ void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
   const bool only_kills =
       traits.is_outage && !traits.ended_by_heal &&
       std::ranges::count(Faults::find(announced_.fault)->claims, Hold::kills, &Claim::hold) != 0;
-  if (injection.end && !traits.is_harmless && !traits.ended_by_start && !only_kills)
+  if (!traits.is_outage && names_clients(step)) announced_.nodes.clear();
+  if (injection.end && !traits.is_harmless && !traits.only_notifies && !traits.ended_by_start &&
+      !only_kills)
     in_force_.push_back(announced_);
   notify_watcher();
 }
@@ -173,15 +191,28 @@ bool MachineView::are_connected(Address a, Address b) const {
   return a == b || (!kernel_.network().is_cut(a, b) && !kernel_.network().is_cut(b, a));
 }
 
-tl::expected<std::vector<NodeId>, const Excuse*> MachineView::unimpaired_nodes() const {
+// Returns the nodes to which a gray fault is confined. It is empty if the fault concerns clients or
+// only some of a node's links, or is a plain outage.
+std::vector<NodeId> MachineView::gray_nodes(const fact::FaultInjected& fault) const {
+  if (fault.traits.is_outage) return {};
+  if (!fault.peers || fault.peers->size() == schedule_.cluster.nodes) return fault.nodes;
+  return fault.nodes.size() == schedule_.cluster.nodes ? *fault.peers : std::vector<NodeId>{};
+}
+
+tl::expected<std::vector<NodeId>, const Excuse*> MachineView::unimpaired_nodes(
+    bool omits_gray) const {
   std::vector<NodeId> out;
   for (const auto& [id, node] : world_.nodes()) {
     if (world_.ledger().had_twin_since(id, {})) return tl::unexpected(&excuse::kTwin);
     if (node.up) out.push_back(id);
   }
   for (const fact::FaultInjected& fault : in_force_) {
-    // No timeout gives a bound under a fault such as loss or a slow disk.
-    if (!fault.traits.is_outage) return tl::unexpected(&excuse::kGrayFailure);
+    if (!fault.traits.is_outage) {
+      // No timeout gives a bound under a fault such as loss or a slow disk.
+      if (!omits_gray || gray_nodes(fault).empty()) return tl::unexpected(&excuse::kGrayFailure);
+      for (const NodeId node : gray_nodes(fault)) std::erase(out, node);
+      continue;
+    }
     if (fault.traits.ended_by_heal) continue;
     if (fault.nodes.empty()) return tl::unexpected(&excuse::kClientCutOff);
     for (const NodeId paused : fault.nodes) std::erase(out, paused);
@@ -207,9 +238,9 @@ bool MachineView::is_majority(const std::vector<NodeId>& nodes) const {
   });
 }
 
-tl::expected<HealthyCore, const Excuse*> MachineView::find_core() const {
+tl::expected<HealthyCore, const Excuse*> MachineView::find_core(bool omits_gray) const {
   if (is_rolled_back_) return tl::unexpected(&excuse::kRolledBack);
-  const auto unimpaired = unimpaired_nodes();
+  const auto unimpaired = unimpaired_nodes(omits_gray);
   if (!unimpaired) return tl::unexpected(unimpaired.error());
   const std::vector<NodeId>& running = *unimpaired;
   const auto neighbors_of = [&](NodeId node) {
@@ -244,13 +275,23 @@ tl::expected<HealthyCore, const Excuse*> MachineView::find_core() const {
 
 const HealthyCore& MachineView::core() const {
   if (!core_) {
-    const auto found = find_core();
+    const auto found = find_core(/*omits_gray=*/false);
     core_ =
         found ? *found
               : HealthyCore{.since = disturbed_, .excuse = found.error(), .healthy_since = harmed_};
+    core_without_gray_.reset();
     core_->is_before_faults = !has_had_fault_;
   }
   return *core_;
+}
+
+const HealthyCore& MachineView::core_without_gray_nodes() const {
+  if (core().excuse != &excuse::kGrayFailure) return core();
+  if (!core_without_gray_) {
+    core_without_gray_ = find_core(/*omits_gray=*/true).value_or(core());
+    core_without_gray_->since = core_without_gray_->healthy_since;
+  }
+  return *core_without_gray_;
 }
 
 bool MachineView::is_in_core(NodeId node) const {
@@ -426,11 +467,11 @@ TimeBound MachineView::time_to_serve(const Operation& operation) const {
   return bound;
 }
 
-const Excuse* MachineView::why_unreachable(ClientId client) const {
+const Excuse* MachineView::why_unreachable(ClientId client, const HealthyCore& from) const {
   const auto is_reached = [&](NodeId node) {
     return are_connected(kernel_.address_of(client), kernel_.address_of(node));
   };
-  return std::ranges::all_of(core().nodes, is_reached) ? core().excuse : &excuse::kClientCutOff;
+  return std::ranges::all_of(from.nodes, is_reached) ? from.excuse : &excuse::kClientCutOff;
 }
 
 NodeId MachineView::node_at(Address address) const {

@@ -23,10 +23,12 @@ class MachineView final : public Machines, public RunObserver {
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
 
   [[nodiscard]] const HealthyCore& core() const override;
+  [[nodiscard]] const HealthyCore& core_without_gray_nodes() const override;
   [[nodiscard]] TimeBound time_to_serve(const Operation& operation) const override;
   [[nodiscard]] TimeBound time_to_lead(std::optional<PartitionId> partition) const override;
   [[nodiscard]] TimeBound time_to_detect() const override;
-  [[nodiscard]] const Excuse* why_unreachable(ClientId client) const override;
+  [[nodiscard]] const Excuse* why_unreachable(ClientId client,
+                                              const HealthyCore& from) const override;
   void watch(ClientId client, ClientWatcher& watcher) const override;
   [[nodiscard]] std::uint32_t failure_limit() const override;
   [[nodiscard]] std::uint64_t backlog_bytes() const override { return needs_.log_bytes; }
@@ -37,8 +39,10 @@ class MachineView final : public Machines, public RunObserver {
   bool note_replica_state(NodeId node, const Fact& fact);
   void notify_watcher();
   [[nodiscard]] NodeId node_at(Address address) const;
-  [[nodiscard]] tl::expected<std::vector<NodeId>, const Excuse*> unimpaired_nodes() const;
-  [[nodiscard]] tl::expected<HealthyCore, const Excuse*> find_core() const;
+  [[nodiscard]] tl::expected<std::vector<NodeId>, const Excuse*> unimpaired_nodes(
+      bool omits_gray) const;
+  [[nodiscard]] tl::expected<HealthyCore, const Excuse*> find_core(bool omits_gray) const;
+  [[nodiscard]] std::vector<NodeId> gray_nodes(const fact::FaultInjected& fault) const;
   [[nodiscard]] bool is_majority(const std::vector<NodeId>& nodes) const;
   [[nodiscard]] bool is_in_core(NodeId node) const;
   [[nodiscard]] bool are_connected(Address a, Address b) const;
@@ -66,7 +70,8 @@ class MachineView final : public Machines, public RunObserver {
   std::map<NodeId, std::set<PartitionId>> fenced_;
   StoppedFollowers stopped_;
   mutable ClientWatcher* watcher_ = nullptr;
-  mutable std::optional<HealthyCore> core_;  // until something changes
+  mutable std::optional<HealthyCore> core_;               // until something changes
+  mutable std::optional<HealthyCore> core_without_gray_;  // valid with `core_`, if it differs
 };
 
 }  // namespace rejoin::sim

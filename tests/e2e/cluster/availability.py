@@ -125,6 +125,22 @@ check: [membership-agrees]
         self.assertEqual(self.broken(text), set())
 
 
+class GrayMinority(Case):
+    def test_a_stated_bound_holds_while_one_node_is_impaired(self):
+        for faults in ("{ at: 3s, slow-disk: { target: node-3, extra: 1m } }",
+                       "{ at: 3s, isolate: node-3 }, { crash-loop: { target: node-3, up: 2s, down: 2s } }",
+                       "{ at: 3s, isolate: node-3 }, { clock-drift: { target: node-3, rate: +10ppm }, may-miss: true }"):
+            text = f"""cluster: {{ partitions: 1 }}
+versions: hlc
+membership: {{ remove-after: never }}
+client: {{ write: all, try-timeout: 500ms, timeout: 3s }}
+timeline: [{{ write: a }}, {faults}, {{ workload: {{ keys: a, for: 20s, think: 200ms }} }}]
+check: [{{ majority-serves: {{ within: 5s }} }}]
+"""
+            self.assertEqual(self.broken(text), {"majority-serves"}, faults)
+            self.passing(text, "client.write=quorum")
+
+
 class SpotReads(Case):
     def test_they_find_the_one_missed_key_without_a_read_step(self):
         text = """cluster: { clients: 2, partitions: 1 }

@@ -37,6 +37,9 @@ def draw_fault(pick, node):
     return pick([
         {"crash": node},
         {"pause": node},
+        pick([{"slow-disk": {"target": node, "extra": "1m"}},
+              {"crash-loop": {"target": node, "up": "1s", "down": "3s"}},
+              {"slow-link": {"from": node, "extra": "5s"}}]) | {"may-miss": True},
         {"partition": [[node], ["others"]]},
         *({"isolate": {"target": node, "direction": way}} for way in ("both", "in", "out")),
     ])

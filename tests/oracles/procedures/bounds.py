@@ -17,6 +17,7 @@ CLAUSES = {
     "too-few-holders": "The last write reached too few nodes to show all owners.",
     "earlier-map": "The owners may have changed since the read.",
     "forgotten-eviction": "A restored node may send writes to a node that was evicted.",
+    "lagging-follower": "The owner that showed the deleted value may not have reached the delete.",
     "revived-at-non-owner": "Only a node that may be no owner returned the deleted value.",
     "silent-replica": "An owner that rejects reads may differ from the others.",
     # Whether a running owner holds a write.

@@ -148,10 +148,13 @@ class Oracle:
             counts["outdated_direct_reads"] += outdated & known(direct)
             counts["stale_reads" if values(read) else "missing_reads"] += outdated & owner
             counts["non_owner_reads"] += outdated & ~owner
-            counts["resurrecting_reads"] += key.resurrected(read)
+            resurrected = key.resurrected(read)
+            if direct and owner != NO and self.plan.store["replicate"] != "quorum":
+                resurrected &= maybe("lagging-follower")
+            counts["resurrecting_reads"] += resurrected
             counts["reads_after_delete"] += known(
                 [c["op"] for c in key.before(read)[-1:]] == ["delete"])
-            returned |= key.resurrected(read) & (owner | maybe("revived-at-non-owner"))
+            returned |= resurrected & (owner | maybe("revived-at-non-owner"))
         counts["resurrections"] += returned
 
     def held(self, name, key):

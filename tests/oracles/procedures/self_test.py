@@ -193,6 +193,8 @@ STORIES = {
     "earlier-map": ("missing_reads", dict(changes="a 3=-", steps=[WIPE]), dict(steps=[])),
     "forgotten-eviction": ("stale_keys", dict(changes="a b", copies="a b b", evicts=True,
                                               steps=[RESTORE]), dict(evicts=False)),
+    "lagging-follower": ("resurrections", dict(changes="a D", copies="D D a", replicate="raft"),
+                         dict(replicate="quorum")),
     "revived-at-non-owner": ("resurrections", dict(changes="a D", copies="D D a", replication=2,
                                                    holders="12", steps=[WIPE]), dict(holders="23")),
     "silent-replica": ("unconverged_keys", dict(copies="a a ."), dict(steps=[CRASH])),

@@ -123,6 +123,10 @@ class MajorityServes final : public Invariant, private ClientWatcher {
   [[nodiscard]] bool is_built_in() const { return world_->system().has_node_options; }
   [[nodiscard]] bool follows_from_timeouts() const { return !is_stated() && is_built_in(); }
 
+  [[nodiscard]] const HealthyCore& current_core() const {
+    return is_stated() ? machines().core_without_gray_nodes() : machines().core();
+  }
+
   // Waits count from this time. A stated bound makes no allowance for maintenance or slow hosts.
   [[nodiscard]] MonotonicTime start_of(const HealthyCore& core) const {
     return is_stated() ? core.healthy_since : core.since;
@@ -173,7 +177,7 @@ class MajorityServes final : public Invariant, private ClientWatcher {
 
   // An admission has no notification, so the core may have changed since the previous call.
   void move_to(FactTime now) {
-    const HealthyCore& core = machines().core();
+    const HealthyCore& core = current_core();
     const MonotonicTime changed = std::clamp(start_of(core), now_.at, now.at);
     const bool starts_again = start_of(core) > start_of(core_);
     now_ = now;
@@ -224,7 +228,8 @@ class MajorityServes final : public Invariant, private ClientWatcher {
 
   [[nodiscard]] TimeBound bound_for(const Operation& operation) const {
     TimeBound bound = is_stated() ? TimeBound{within_} : machines().time_to_serve(operation);
-    if (const Excuse* const excuse = machines().why_unreachable(operation.id.client))
+    if (const Excuse* const excuse =
+            machines().why_unreachable(operation.id.client, current_core()))
       bound.excuse = excuse;
     return bound;
   }
@@ -429,7 +434,8 @@ class MajorityServes final : public Invariant, private ClientWatcher {
                 "  - { workload: { keys: key-1..key-9, for: 30s, think: 500ms } }\n"
                 "check: [majority-serves]",
      .blind_spot = "outages under a partial partition or a gray failure, such as `loss` or "
-                   "`slow-disk`, or a client that starves while others are served"},
+                   "`slow-disk`, unless that is confined to a minority and `within` is given; nor "
+                   "a client that starves while others are served"},
     true,
     {param_spec("within", ParamType::duration, "0s",
                 "how long service may take to resume; 0s means a bound that follows from the "

@@ -27,7 +27,9 @@ struct FakeMachines final : Machines {
   TimeBound time_to_serve(const Operation&) const override { return bound; }
   TimeBound time_to_lead(std::optional<PartitionId>) const override { return bound; }
   TimeBound time_to_detect() const override { return bound; }
-  const Excuse* why_unreachable(ClientId) const override { return healthy.excuse; }
+  const Excuse* why_unreachable(ClientId, const HealthyCore&) const override {
+    return healthy.excuse;
+  }
   void watch(ClientId, ClientWatcher& given) const override { watcher = &given; }
   std::uint32_t failure_limit() const override { return 3; }
   std::uint64_t backlog_bytes() const override { return 0; }
