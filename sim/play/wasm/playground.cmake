@@ -32,7 +32,7 @@ endfunction()
 wasm_library(rejoin_scenario sim/scenario *)
 wasm_library(rejoin_explore sim/explore shrink/* signature trial)
 wasm_library(rejoin_reports reports diagram metric terminal/page run/run_page run/transactions
-  scope shell_word)
+  requests scope shell_word)
 wasm_library(rejoin_play sim/play *)
 # Small rather than fast, so that the page stays under 2 MB. Only the kernel is left out.
 foreach(library IN ITEMS explore faults history invariants model play protocols reports run scenario
