@@ -73,6 +73,9 @@ class Grid {
 
   void add(std::size_t strategy, std::size_t cell) {
     ComparedRun& run = record.runs.emplace_back();
+    const bool lacks_crash = record.runs.size() % (2 + strategy + cell) == 0;
+    run.requests.count({.kind = RequestKind::fault, .name = "crash"},
+                       lacks_crash ? std::optional(Omission{}) : std::nullopt);
     std::vector<std::int64_t>& counts =
         stale_.emplace_back(static_cast<std::size_t>(3 + random(9)));
     run.end = RunEnd::whole;
@@ -319,7 +322,7 @@ TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
     const json& shown = reported().page.at("strategies").at(s);
     check_keys(said,
                " name front front_by_cell promises promises_by_cell died unbounded cut_short "
-               "vacuous unknown broken summary cells runs ");
+               "vacuous unknown broken summary cells runs requests_by_cell ");
     check_keys(shown, " name cells points ");
     bool always_on_front = true;
     for (std::size_t cell = 0; cell < kCells; ++cell) {
@@ -333,6 +336,11 @@ TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
         check_summary(item.value(), runs, grid.runs(0, cell), item.key());
         CHECK(outcome.at("summary").at(item.key()).dump() == item.value().dump());
       }
+      const auto has_crash = [](const ComparedRun* run) {
+        return !run->requests.outcomes.empty() && run->requests.outcomes.front().exercised != 0;
+      };
+      CHECK(said.at("requests_by_cell").at(cell).at(0).at("exercised").get<std::ptrdiff_t>() ==
+            std::ranges::count_if(runs, has_crash));
       const bool front = on_front(grid, s, cell);
       always_on_front = always_on_front && front;
       CHECK(outcome.at("front").get<bool>() == front);
