@@ -326,14 +326,20 @@ TimeBound MachineView::time_to_detect() const {
   const MembershipOptions& options = schedule_.node.membership;
   const DetectorSpec& detector = *Detectors::find(options.detector);
   TimeBound bound = time_to_elect();
-  if (detector.detection_time == nullptr) {
+  const Duration detection =
+      detector.detection_time == nullptr
+          ? kNoCap
+          : detector.detection_time(options,
+                                    with_defaults(options.detector_params, detector.params),
+                                    schedule_.cluster.nodes);
+  // A detector may also lack a limit only with some parameters, as phi-accrual does.
+  if (detection >= kNoCap) {
     if (core().has_outsider) add_excuse(bound, &excuse::kNoDetector);
     return bound;
   }
   // A detector that only listens, or takes rumors, rightly believes a node that it still hears.
   if (core().hears_outsider && detector.make == nullptr) add_excuse(bound, &excuse::kOneWayCut);
-  bound.time += detector.detection_time(
-      options, with_defaults(options.detector_params, detector.params), schedule_.cluster.nodes);
+  bound.time += detection;
   return bound;
 }
 

@@ -97,6 +97,15 @@ class OfSettings(Excuses):
         settings = (*LED, "replicate=primary", "membership.detector=none")
         self.check("no-detector", [lasting("crash: node-3"), WRITES, *LATER], settings)
 
+    def test_a_detector_without_a_limit_adds_nothing_to_the_bound(self):
+        detector = "membership.detector={ phi-accrual: { distribution: normal, acceptable-pause: 90s } }"
+        settings = (*LED, "replicate=primary", detector)
+        steps = [lasting("crash: node-3"), WRITES, *LATER]
+        scope = self.passing(scenario(steps), *settings)["scope"]
+        self.assertLess(scope["bounds_ns"][NAME], 60e9)
+        self.assertIn("no-detector", scope["excused"])
+        self.assertTrue(self.breaks_promise(steps, settings))
+
     def test_one_way_cut(self):
         steps = [lasting("isolate: { target: node-3, direction: in }"), WRITES, *LATER]
         self.check("one-way-cut", steps, (*LED, "replicate=raft", "raft.check-quorum=false"))
