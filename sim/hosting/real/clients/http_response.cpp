@@ -76,7 +76,7 @@ std::optional<HttpResponseReader::Result> HttpResponseReader::receive(std::strin
                                                                       StreamState state) {
   received_bytes_ += data.size();
   if (received_bytes_ > kReplyBytesMax) return Result(tl::unexpect, "the response is too long");
-  pending_ += data;
+  append(data);
   if (auto result = parse_pending()) return result;
   if (state == StreamState::open) return std::nullopt;
   // RFC 9112, 8: a body without a length is complete unless the connection reports an error.
@@ -88,6 +88,19 @@ std::optional<HttpResponseReader::Result> HttpResponseReader::receive(std::strin
       tl::unexpect,
       std::string("the connection was ") + (state == StreamState::closed ? "closed" : "reset") +
           (received_bytes_ == 0 ? " without a response" : " in the middle of a response"));
+}
+
+// RFC 9112, 2.2: LF alone may end the status line and the fields. Beast accepts only CRLF.
+void HttpResponseReader::append(std::string_view data) {
+  constexpr std::string_view kEndOfHeader = "\r\n\r\n";
+  while (!data.empty() && header_tail_ != kEndOfHeader) {
+    const bool lacks_cr = data.front() == '\n' && !header_tail_.ends_with('\r');
+    pending_ += lacks_cr ? '\r' : data.front();
+    if (!lacks_cr) data.remove_prefix(1);
+    header_tail_ += pending_.back();
+    if (header_tail_.size() > kEndOfHeader.size()) header_tail_.erase(0, 1);
+  }
+  pending_ += data;
 }
 
 std::optional<HttpResponseReader::Result> HttpResponseReader::parse_pending() {
@@ -116,6 +129,8 @@ std::optional<HttpResponseReader::Result> HttpResponseReader::parse_pending() {
       return Result(std::move(parser_->response));
     }
     parser_ = std::make_unique<Parser>(is_head_);
+    header_tail_.clear();
+    append(std::exchange(pending_, {}));
   }
   return std::nullopt;
 }

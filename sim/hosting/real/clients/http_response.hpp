@@ -34,15 +34,18 @@ class HttpResponseReader {
   using Result = tl::expected<HttpResponse, std::string>;
   // As Exchange::receive.
   [[nodiscard]] std::optional<Result> receive(std::string_view data, StreamState state);
+  [[nodiscard]] bool has_data() const { return received_bytes_ != 0; }
 
  private:
   class Parser;
   [[nodiscard]] std::optional<Result> parse_pending();
+  void append(std::string_view data);
 
   const bool is_head_;
   std::unique_ptr<Parser> parser_;
   std::string pending_;  // not yet consumed by the parser
   std::size_t received_bytes_ = 0;
+  std::string header_tail_;  // the last four bytes of the header so far
 };
 
 }  // namespace rejoin::sim::real

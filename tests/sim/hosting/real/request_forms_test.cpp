@@ -158,6 +158,14 @@ TEST_CASE("HTTP responses are framed as RFC 9112 specifies") {
   CHECK(Asked{"HEAD :80/", Intent::probe}(ok + "Content-Length: 9\r\n\r\n") == "ok");
 }
 
+TEST_CASE("LF alone ends a line of an HTTP header, and stays as it is in the body") {
+  const Asked get{kGet};
+  CHECK(get("HTTP/1.1 200 OK\nContent-Length: 4\n\na\n\nb") == "=a\n\nb");
+  CHECK(get("HTTP/1.1 200\nA: b\r\nContent-Length: 2\n\r\n\nx") == "=\nx");
+  CHECK(get("HTTP/1.1 100 Continue\n\nHTTP/1.1 200 OK\n\na\nb", StreamState::closed) == "=a\nb");
+  CHECK(get("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2\r\n\nx\r\n0\r\n\r\n") == "=\nx");
+}
+
 TEST_CASE("a truncated or malformed HTTP response is neither a value nor an acknowledgement") {
   const Asked get{kGet};
   const Asked put{kPut, Intent::write};
