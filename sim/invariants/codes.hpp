@@ -11,6 +11,9 @@ inline constexpr const char* kCodeMore = "more";
 inline constexpr const char* kCodeReported = "reported";
 // A program did not answer in real time, so each run that reproduces the failure waits for it.
 inline constexpr const char* kCodeNoAnswer = "no-answer";
+// Of a log line and a warning: rejoin's client could not use a server's response. The log line has
+// the fields `request` and kFieldRejected.
+inline constexpr const char* kCodeReplyRejected = "reply-rejected";
 
 // This field is part of the signature. It distinguishes failures with one code, and must
 // come from outside rejoin: the text of a user's assertion, the name of a signal.
@@ -19,5 +22,7 @@ inline constexpr const char* kFieldCause = "cause";
 inline constexpr const char* kFieldSymptom = "symptom";
 // `false` if the violation is a direct read at a node that does not own the key; otherwise absent.
 inline constexpr const char* kFieldOwner = "owner";
+// The reason for which the client rejected the response to the operation concerned, if it did.
+inline constexpr const char* kFieldRejected = "rejected";
 
 }  // namespace rejoin::sim

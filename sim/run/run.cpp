@@ -26,6 +26,7 @@
 #include "sim/run/observers/incidents.hpp"
 #include "sim/run/observers/phase_tracker.hpp"
 #include "sim/run/observers/recorder.hpp"
+#include "sim/run/observers/rejected_replies.hpp"
 #include "sim/run/observers/sampler.hpp"
 #include "sim/run/reads/final_reads.hpp"
 #include "sim/run/reads/replica_reader.hpp"
@@ -212,6 +213,7 @@ class Runner final : public KernelListener {
     observers_.add(activity_);  // First, because its on_end completes the record.
     if (events_) observers_.add(*events_);
     observers_.add(recorder_);
+    observers_.add(rejected_replies_);
     if (!options_.verdict_only) observers_.add(outages_);  // before the incidents, which read them
     if (options_.provenance != nullptr) observers_.add(*options_.provenance);
     observers_.add(anomalies_);
@@ -467,6 +469,7 @@ class Runner final : public KernelListener {
     record_.digest = kernel_.digest();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
+    rejected_replies_.add_to(record_);
     check_counts_.add_to(record_);
     record_.scope.requests = account_for_requests(schedule_, record_);
     observers_.notify(&RunObserver::on_end, record_);
@@ -540,6 +543,7 @@ class Runner final : public KernelListener {
   CheckCounts check_counts_{schedule_, judges_};
   std::unique_ptr<EventRecorder> events_;  // null unless the options ask for it
   Recorder recorder_;
+  RejectedReplies rejected_replies_;
   OutageRecorder outages_{record_};
   std::unique_ptr<PhaseTracker> phases_;   // likewise
   std::unique_ptr<RunObserver> features_;  // likewise

@@ -2,6 +2,7 @@
 #include "sim/run/causes/diagnose.hpp"
 
 #include "model/text/listing.hpp"
+#include "sim/invariants/codes.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 #include "sim/run/causes/why_parts.hpp"
@@ -296,6 +297,19 @@ struct Inquest {
     return {.summary = out.empty() ? of_timeline() : out};
   }
 
+  // The client's reason, if a response that it rejected explains the failure.
+  [[nodiscard]] std::string rejection(const Diagnosis& missed) const {
+    const Diagnosis::Fields& fields = violation != nullptr ? violation->fields : missed.fields;
+    if (fields.contains(kFieldRejected)) return fields.at(kFieldRejected);
+    // A count of failed operations names none of them.
+    if (missed.code != "metric" || !is_about_time || !run.record.faults.empty() || named.empty() ||
+        !is_unserved(*named.front()) || is_too_rare(missed.field(kFieldCause)))
+      return {};
+    const auto warning =
+        std::ranges::find(run.record.diagnoses, kCodeReplyRejected, &Diagnosis::code);
+    return warning == run.record.diagnoses.end() ? "" : warning->field(kFieldRejected);
+  }
+
   // Whether a metric counts less trouble than the file expects. That trouble is then not the cause.
   [[nodiscard]] bool is_too_rare(const std::string& metric) const {
     const auto bound = run.schedule.expect.metrics.find(metric);
@@ -385,6 +399,8 @@ ReadDiagnosis diagnose(const Case& run, const Explanation::Failure& failure,
           : failure.name.substr(failure.name.starts_with("expect-") ? failure.name.find('-') + 1
                                                                     : 0);
   inquest.add_subjects(subject);
+  if (const std::string reason = inquest.rejection(missed); !reason.empty())
+    return {.summary = "the server responded, but rejoin's client rejected that: " + reason};
   ReadDiagnosis out = inquest.evidence(subject);
   if (const std::string end = inquest.confirmation(out.summary); !end.empty())
     add_sentence(out.summary, end);

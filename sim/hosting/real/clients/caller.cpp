@@ -10,6 +10,7 @@
 #include "model/text/excerpt.hpp"
 #include "sim/hosting/real/clients/function_forms.hpp"
 #include "sim/hosting/real/network/tcp/tcp.hpp"
+#include "sim/invariants/codes.hpp"
 
 namespace rejoin::sim::real {
 
@@ -168,8 +169,9 @@ void Caller::redirect(const SystemRequest& request, const Reply& reply) {
                       .route = *reply.redirect};
   const NodeId node = node_named(next.route.host);
   if (node.is_none()) {
-    return refuse(request, "redirected to " + excerpt(next.route.host) +
-                               ", which is not a node of the cluster");
+    const std::string why =
+        "redirected to " + excerpt(next.route.host) + ", which is not a node of the cluster";
+    return conclude(request, Reply::of(ResultKind::unavailable, why).rejected());
   }
   if (request.direct) return refuse(request, "a direct read was redirected to " + to_name(node));
   if (next.count > kRedirectsBetweenNodesMax) {
@@ -181,6 +183,12 @@ void Caller::redirect(const SystemRequest& request, const Reply& reply) {
 
 void Caller::conclude(const SystemRequest& request, const Reply& reply) {
   if (!is_running_() && !reply.answer) return;
+  if (reply.is_rejected) {
+    const std::string id = to_name(request.id);
+    machine_.log_coded({kCodeReplyRejected,
+                        "rejoin: rejected the response to " + id + ": " + reply.why,
+                        {{"request", id}, {kFieldRejected, reply.why}}});
+  }
   if (!reply.answer) return note("the outcome of a write is unknown: " + reply.why);
   const ResultKind result = reply.answer->result;
   has_found_value_ = has_found_value_ || result == ResultKind::value;
@@ -191,7 +199,7 @@ void Caller::conclude(const SystemRequest& request, const Reply& reply) {
     machine_.log_coded({reply.mismatch.code, std::string(kSuspectLine) + reply.mismatch.says});
   }
   if (result == ResultKind::unavailable) {
-    if (is_running_()) note("a client was refused: " + reply.why);
+    if (is_running_() && !reply.is_rejected) note("a client was refused: " + reply.why);
     // With `retries`, an earlier try of the same write may have taken effect.
     const bool is_retry = request.attempt > Referral::decode(request.redirect).count + 1;
     if (is_retry && request.kind != OperationKind::read) return;

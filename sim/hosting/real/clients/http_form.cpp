@@ -143,7 +143,9 @@ class HttpForm final : public RequestForm {
                                                         StreamState state) -> std::optional<Reply> {
               const auto response = reader->receive(data, state);
               if (!response) return std::nullopt;
-              if (!*response) return Reply::inconclusive(invocation.intent, response->error());
+              if (!*response)
+                return Reply::inconclusive(invocation.intent, response->error())
+                    .rejected(reader->has_data() && state != StreamState::reset);
               if (!invocation.function.empty()) return output_in(invocation, **response, sent);
               return interpret(invocation.intent, **response, sent);
             }};
@@ -199,19 +201,20 @@ class HttpForm final : public RequestForm {
     if (is_absent && status != 200) return Reply::of(ResultKind::not_found);
     if (asks_to_repeat(intent, status)) {
       if (response.location.empty()) {
-        return Reply::of(ResultKind::unavailable, line + ", without a Location");
+        return Reply::of(ResultKind::unavailable, line + ", without a Location").rejected();
       }
       const std::string why = line + ", to " + excerpt(response.location);
       if (auto next = resolve(response.location, sent)) return {.redirect = next, .why = why};
-      return Reply::of(ResultKind::unavailable, why + ", which is not an http URL");
+      return Reply::of(ResultKind::unavailable, why + ", which is not an http URL").rejected();
     }
     if (changes && has_failed) return Reply::of(ResultKind::unavailable, line);
     if (changes || status / 100 != 2) return Reply::inconclusive(intent, line);
     if (intent == Intent::probe) return Reply::of(ResultKind::ok);
     // RFC 9110, 15.3.3: the body of a 202 describes the request and is not its result.
-    if (status == 202) return Reply::inconclusive(intent, line);
+    if (status == 202) return Reply::inconclusive(intent, line).rejected();
     if (!response.coding.empty()) {
-      return Reply::inconclusive(intent, "cannot decode a body in " + excerpt(response.coding));
+      return Reply::inconclusive(intent, "cannot decode a body in " + excerpt(response.coding))
+          .rejected();
     }
     const std::string_view body = without_line_breaks(response.body);
     Reply out = value_in(body);
@@ -230,11 +233,13 @@ class HttpForm final : public RequestForm {
     if (is_empty || !invocation.needs_content()) return reply_with_output({});
     // Only the body of a 200 or 201 is the result (RFC 9110, 15.3), not that of a 202 or a 303.
     if (response.status > 201 && invocation.intent != Intent::read) {
-      return Reply::inconclusive(invocation.intent, response.status_line + " has no output");
+      return Reply::inconclusive(invocation.intent, response.status_line + " has no output")
+          .rejected();
     }
     if (!response.coding.empty()) {
       return Reply::inconclusive(invocation.intent,
-                                 "cannot decode a body in " + excerpt(response.coding));
+                                 "cannot decode a body in " + excerpt(response.coding))
+          .rejected();
     }
     const auto body = history::Datum::text(std::string(without_line_breaks(response.body)));
     return invocation.reply_for_content(body).value_or(reply_with_output({}));

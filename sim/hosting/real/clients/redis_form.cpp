@@ -126,10 +126,11 @@ constexpr std::string_view kAsking = "*1\r\n$6\r\nASKING\r\n";
 std::optional<Reply> unfinished(Intent intent, const Scan& scan, std::size_t received_bytes,
                                 StreamState state) {
   if (scan.is_malformed() || received_bytes > kReplyBytesMax) {
-    return Reply::inconclusive(intent, "the reply is not in the Redis protocol");
+    return Reply::inconclusive(intent, "the reply is not in the Redis protocol").rejected();
   }
   if (state == StreamState::open) return std::nullopt;
-  return Reply::inconclusive(intent, "the connection ended without a complete reply");
+  return Reply::inconclusive(intent, "the connection ended without a complete reply")
+      .rejected(received_bytes != 0 && state == StreamState::closed);
 }
 
 class RedisForm final : public RequestForm {
@@ -236,7 +237,7 @@ class RedisForm final : public RequestForm {
       return Reply::of(ResultKind::unavailable, "the transaction was discarded: " + shown(cause));
     }
     if (exec.elements.size() != invocations.size()) {
-      return Reply::inconclusive(intent, shown(exec.item) + " to EXEC");
+      return Reply::inconclusive(intent, shown(exec.item) + " to EXEC").rejected();
     }
     Reply out = Reply::of(ResultKind::ok);
     for (std::size_t i = 0; i < invocations.size(); ++i) {
@@ -272,13 +273,14 @@ class RedisForm final : public RequestForm {
         return Reply::of(ResultKind::not_found);
       }
       if (item.type == '$' || item.type == '+') return value_in(item.text);
-      return Reply::inconclusive(intent, "the reply " + shown(item) + " is not a single value");
+      return Reply::inconclusive(intent, "the reply " + shown(item) + " is not a single value")
+          .rejected();
     }
     const std::optional<bool> written = was_written(item);
     if (written == true) return Reply::of(ResultKind::ok);
     const std::string why = "the reply " + shown(item) + " to " + excerpt(words_.front());
     if (written == false) return Reply::of(ResultKind::unavailable, why + " means not written");
-    return Reply::inconclusive(intent, why + " is not known to be an acknowledgement");
+    return Reply::inconclusive(intent, why + " is not known to be an acknowledgement").rejected();
   }
 
   // Even a script has not started if it gets one of these.

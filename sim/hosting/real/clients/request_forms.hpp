@@ -75,10 +75,15 @@ struct Reply {
   Diagnosis mismatch{};  // if `value_at` matched no value in the reply
   // Of RequestForm::invoke, if it succeeded: one for each invocation.
   std::vector<history::Datum> outputs{};
+  bool is_rejected = false;  // the server responded, and `why` says why that is of no use
 
   [[nodiscard]] static Reply of(ResultKind result, std::string why = {});
   // For a reply that guarantees nothing (invariant 2).
   [[nodiscard]] static Reply inconclusive(Intent intent, std::string why);
+  [[nodiscard]] Reply rejected(bool is_so = true) && {
+    is_rejected = is_so;
+    return std::move(*this);
+  }
 };
 
 enum class StreamState : std::uint8_t { open, closed, reset };

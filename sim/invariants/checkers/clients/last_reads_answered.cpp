@@ -1,6 +1,7 @@
 #include <map>
 
 #include "model/schedule.hpp"
+#include "sim/invariants/codes.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::last_reads_answered {
@@ -9,9 +10,15 @@ namespace {
 
 class LastReadsAnswered final : public Invariant {
  public:
-  LastReadsAnswered() : Invariant(fact_set<fact::OperationReturned, fact::OperationAbandoned>()) {}
+  LastReadsAnswered()
+      : Invariant(fact_set<fact::OperationReturned, fact::OperationAbandoned, fact::Logged>()) {}
 
   void after(const FactEvent& event, const World& /*world*/) override {
+    if (const auto* const logged = std::get_if<fact::Logged>(&event.fact)) {
+      if (logged->code == kCodeReplyRejected)
+        rejected_[logged->details.at("request")] = logged->details.at(kFieldRejected);
+      return;
+    }
     const auto* const returned = std::get_if<fact::OperationReturned>(&event.fact);
     const Operation& ended = returned != nullptr
                                  ? returned->operation
@@ -32,13 +39,19 @@ class LastReadsAnswered final : public Invariant {
       count_judgement();
       if (is_answered_read(read)) continue;
       const bool is_refused = read.result == ResultKind::unavailable;
+      std::string outcome = is_refused ? " was refused" : " got no answer";
+      auto fields = Details().read(read).take();
+      if (const auto reason = rejected_.find(to_name(read.id)); reason != rejected_.end()) {
+        outcome = " got a response that the client rejected (" + reason->second + ")";
+        fields[kFieldRejected] = reason->second;
+      }
       report(at, event,
              {.key = key,
-              .says = "the last read of " + key + (is_refused ? " was refused" : " got no answer") +
-                      retries + ", so its final value is unknown",
+              .says =
+                  "the last read of " + key + outcome + retries + ", so its final value is unknown",
               .evidence = Evidence().add(read).lines(world.time_digits()),
               .code = is_refused ? "refused" : "unanswered",
-              .fields = Details().read(read).take()});
+              .fields = std::move(fields)});
     }
   }
 
@@ -46,6 +59,7 @@ class LastReadsAnswered final : public Invariant {
 
  private:
   std::map<Key, Operation> last_;
+  std::map<std::string, std::string> rejected_;  // the client's reasons, by request
 };
 
 [[maybe_unused]] const bool registered = register_invariant<LastReadsAnswered>(
