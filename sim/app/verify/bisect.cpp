@@ -71,7 +71,7 @@ BisectVerdict judge_for_bisect(const std::vector<Job>& jobs, const Selection& se
   BisectVerdict out{.status = ExitStatus::as_expected, .died = false, .says = {}};
   for (const Job& job : jobs) {
     const std::string yaml = os::read_or_empty(job.file);
-    const std::optional<std::string> found = sim::found_signature(yaml);
+    std::optional<std::string> found = sim::found_signature(yaml);
     for (std::uint32_t i = 0; i < job.trials; ++i) {
       const std::uint64_t seed = job.first_seed + i;
       const auto answer = sim::ask(worker, sim::task_of_schedule(job.schedule(seed)));
@@ -79,6 +79,9 @@ BisectVerdict judge_for_bisect(const std::vector<Job>& jobs, const Selection& se
       const sim::Trial trial = sim::trial_of(seed, *answer);
       out.died = out.died || answer->death.has_value();
       if (is_measured(job) && !answer->death) continue;
+      for (const sim::Signature& each : trial.signatures) {
+        if (sim::is_older_form_of(yaml, each)) found = to_slug(each);
+      }
       const Judged judged =
           found ? judged_by_found(trial, *found, sim::found_broke(yaml).value_or(""))
                 : judged_by_verdict(trial, answer->death.has_value());

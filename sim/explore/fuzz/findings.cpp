@@ -141,6 +141,7 @@ std::string failure_file(const Schedule& schedule, const FailureOrigin& from,
       with_notes(vocabulary == nullptr ? to_yaml(plain) : to_short_yaml(plain, *vocabulary), notes);
   std::string found = "found:\n";
   found += "  signature: " + to_slug(from.signature) + "\n";
+  if (from.signature.what == "programs-behave") found += "  symptom-version: 2\n";
   found += "  broke: " + from.signature.what + "\n";
   if (is_unknown(from.signature)) found += "  undecided: " + in_quotes(from.signature.shape) + "\n";
   if (!from.signature.code.empty()) found += "  code: " + in_quotes(from.signature.code) + "\n";
@@ -166,6 +167,12 @@ std::string failure_file(const Schedule& schedule, const FailureOrigin& from,
 std::optional<std::string> found_signature(const std::string& yaml) {
   const std::optional<Signature> migrated = migrated_found(yaml);
   return migrated ? to_slug(*migrated) : found_value(yaml, "signature");
+}
+bool is_older_form_of(const std::string& yaml, const Signature& signature) {
+  if (signature.what != "programs-behave" || found_value(yaml, "symptom-version")) return false;
+  const std::optional<Signature> without_symptom =
+      migrated_signature(found_text(yaml, "signature"), found_text(yaml, "says"));
+  return without_symptom && is_saved_as(signature, to_slug(*without_symptom));
 }
 std::optional<Signature> found_failure(const std::string& yaml) {
   if (auto migrated = migrated_found(yaml)) return migrated;

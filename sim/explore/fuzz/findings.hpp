@@ -61,6 +61,9 @@ struct FailureOrigin {
 
 // The slug of what a file says that it showed, migrated if it is old. None: it says nothing.
 [[nodiscard]] std::optional<std::string> found_signature(const std::string& yaml);
+// Whether the file has a program that ended in the same way, and a symptom that cannot be compared
+// because an older build chose it by other rules.
+[[nodiscard]] bool is_older_form_of(const std::string& yaml, const Signature& signature);
 // The invariant and the code of that signature.
 [[nodiscard]] std::optional<Signature> found_failure(const std::string& yaml);
 // Whether it names the scenario that it was drawn from, as the files that rejoin writes do.

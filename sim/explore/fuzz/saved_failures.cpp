@@ -100,8 +100,15 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
   // By hand, a file may be saved without what it showed: then any failure is what it is for.
   const std::optional<std::string> found = found_signature(loaded.yaml);
   const std::vector<Signature> shown = was_undecided ? trial.findings() : trial.signatures;
-  const auto own = std::ranges::find_if(
+  auto own = std::ranges::find_if(
       shown, [&](const Signature& each) { return !found || is_saved_as(each, *found); });
+  if (own == shown.end()) {
+    own = std::ranges::find_if(
+        shown, [&](const Signature& each) { return is_older_form_of(loaded.yaml, each); });
+    // It keeps its directory under the current signature.
+    if (own != shown.end() && without_settings(saved.slug) == found)
+      out.report.slug.replace(0, found->size(), to_slug(*own));
+  }
   // The file may also break an invariant that is no longer checked, for example. But a run that
   // was cut short must not pass for one that shows a fix.
   const auto other = std::ranges::find_if(trial.signatures, [&](const Signature& each) {
