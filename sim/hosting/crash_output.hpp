@@ -1,57 +1,58 @@
-// Finds the error and the first frames in the output of a program that crashes. It knows the
-// reports of Go, Python, Node.js, Java, Rust, libstdc++, libc++ and assert(3).
+// Finds the error and the first frames in the output of a program that crashes. The parsers are in
+// crashes/; this decides which report explains the exit.
 //
 // Invariants:
-// 1. It needs constant memory, however many threads a runtime prints.
-// 2. A stack that a program may have logged and survived counts only until it prints anything else.
+// 1. It needs bounded memory, however much a program prints.
+// 2. An error that the program may have survived is not named as the reason if other output
+// follows.
+// 3. A stack begins at the user's code, or else at a package's, if it has such a frame.
 #pragma once
 
-#include <cstdint>
+#include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "sim/hosting/crashes/report.hpp"
 
 namespace rejoin::sim {
 
 class CrashOutput {
  public:
-  void read(std::string_view line);
+  using Time = std::chrono::nanoseconds;  // virtual, and never decreasing
 
-  // Empty if the output does not end with a report.
-  [[nodiscard]] const std::string& error() const { return error_; }
-  // The innermost one comes first.
-  [[nodiscard]] const std::vector<std::string>& frames() const { return frames_; }
-  // Both, as the lines of a failure that kErrorLine and kStackLine describe. Each begins with a
-  // newline. `native` frames are used if the program printed none.
-  [[nodiscard]] std::string lines(const std::vector<std::string>& native = {}) const;
-
- private:
-  enum class State : std::uint8_t {
-    outside,
-    go_message,
-    go_frames,
-    python_frames,
-    at_frames,  // of Java and Node.js
-    rust_message,
-    rust_frames,
-    cxx_message,
+  struct Exit {
+    std::optional<Time> at{};           // None: the times of the lines are unknown too.
+    int status = 0;                     // 0 if it is unknown, or if a signal ended the program
+    std::vector<std::string> native{};  // frames to use if the program printed none
   };
 
-  void begin(State state, std::string_view error, bool is_fatal);
-  // Each returns whether it has taken the line.
-  [[nodiscard]] bool begins_report(std::string_view line);
-  [[nodiscard]] bool continues_report(std::string_view line);
-  void read_go_frame(std::string_view line);
-  void read_rust_frame(std::string_view text);
-  void add_frame(std::string frame);
+  void read(std::string_view line, Time at = {});
+  // The lines of a failure that kErrorLine, kLastLine and kStackLine describe. Each begins with a
+  // newline.
+  [[nodiscard]] std::string finish(const Exit& exit);
 
-  State state_ = State::outside;
-  bool is_fatal_ = false;
-  std::string error_;
-  std::vector<std::string> frames_;
-  std::string function_;  // of the frame whose location comes next
-  std::string headline_;  // of a stack that may follow
-  int lines_since_headline_ = 0;
+ private:
+  struct Line {
+    std::string text;
+    Time at{};
+  };
+
+  // Consumes at least that many pending lines, and more if a report extends beyond them.
+  void parse(std::size_t count);
+  [[nodiscard]] bool is_superseded_by(const crashes::Report& next, Time at) const;
+  [[nodiscard]] bool is_reason_for(const Exit& exit) const;
+  [[nodiscard]] bool may_explain(const Exit& exit) const;
+
+  std::vector<Line> pending_;
+  std::optional<crashes::Report> report_;
+  Time reported_at_{};
+  std::size_t later_lines_ = 0;  // unindented ones after `report_`
+  Line last_;
 };
+
+// Removes the frames of libraries from the top of a stack that the tracer has unwound.
+void trim_native_stack(std::vector<std::string>& stack);
 
 }  // namespace rejoin::sim

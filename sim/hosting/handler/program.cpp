@@ -206,7 +206,7 @@ std::string Program::crash_lines() const {
   CrashOutput output;
   std::istringstream lines(errors_.tail(kReportBytesMax));
   for (std::string line; std::getline(lines, line);) output.read(line);
-  return output.lines();
+  return output.finish({});
 }
 
 // ---- Programs that are kept ----------------------------------------------------------------

@@ -54,7 +54,7 @@ class Program {
   [[nodiscard]] bool is_silent();
   // The end of what it wrote to standard error, in whole lines.
   [[nodiscard]] std::string last_words() const;
-  // CrashOutput::lines of its standard error.
+  // CrashOutput::finish of its standard error.
   [[nodiscard]] std::string crash_lines() const;
   void forget_words() { errors_.clear(); }
 

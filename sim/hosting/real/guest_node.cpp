@@ -31,8 +31,6 @@ constexpr std::uint64_t kWriteBack = 2;
 constexpr std::uint64_t kOwn = 3;
 constexpr std::uint64_t kLaunch = 4;  // those of `after` follow
 constexpr std::size_t kLastLines = 20;
-// A program that runs on for longer than this has survived the error that it printed.
-constexpr Nanoseconds kDyingTime = 5 * kSecond;
 
 }  // namespace
 
@@ -210,10 +208,7 @@ void GuestNode::on_power_off(bool is_clean) {
 void GuestNode::on_line(std::string_view line) {
   machine_.log(line);
   hear(line);
-  last_line_at_ = now();
-  if (now() - crash_output_at_ > kDyingTime) crash_output_ = {};
-  if (crash_output_.error().empty()) crash_output_at_ = now();
-  crash_output_.read(line);
+  crash_output_.read(line, CrashOutput::Time(now()));
   last_lines_.emplace_back(line);
   if (last_lines_.size() > kLastLines) last_lines_.pop_front();
   watch_for_reports(line);
@@ -244,6 +239,7 @@ void GuestNode::on_fatal_signal(const GuestThread& thread, int signal) {
   };
   const auto own = std::find_if(crash_stack_.rbegin(), crash_stack_.rend(), is_abort).base();
   if (own != crash_stack_.end()) crash_stack_.erase(crash_stack_.begin(), own);
+  trim_native_stack(crash_stack_);
   if (CoreRequest* const request = core_request(true)) write_core(*os_, thread, signal, *request);
 }
 
@@ -292,13 +288,8 @@ void GuestNode::on_server_exit(const std::string& process, int status) {
   std::vector<std::string> stack = std::exchange(crash_stack_, {});
   if (!WIFSIGNALED(status)) stack.clear();
   if (!stack.empty()) failure.says += " in " + stack.front();
-  if (status == 0 || now() - crash_output_at_ > kDyingTime) crash_output_ = {};
-  // A program that gives up, as with log.Fatal, has usually just said why.
-  const bool has_said_why = WIFEXITED(status) && status != 0 && !last_lines_.empty() &&
-                            now() - last_line_at_ < 100 * kMillisecond;
-  if (crash_output_.error().empty() && has_said_why)
-    failure.says += '\n' + std::string(kLastLine) + last_lines_.back();
-  failure.says += crash_output_.lines(stack);
+  if (status != 0)
+    failure.says += crash_output_.finish({CrashOutput::Time(now()), WEXITSTATUS(status), stack});
   on_failure(failure);
 }
 

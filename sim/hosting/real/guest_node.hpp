@@ -135,9 +135,7 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   std::uint64_t last_timer_;
   std::uint64_t kills_ = 0;
   std::deque<std::string> last_lines_;
-  Nanoseconds last_line_at_ = 0;
   CrashOutput crash_output_;
-  Nanoseconds crash_output_at_ = 0;  // when it last had no report
   SanitizerReport sanitizer_;
   std::vector<std::string> crash_stack_;  // of the process that is ending
   std::set<std::string> crashes_;         // that have been reported
