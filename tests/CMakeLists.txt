@@ -249,6 +249,11 @@ if(REJOIN_REAL)
     rejoin_test("e2e/servers: a user's own server, ${subject}" TIER extended TARGETS rejoin
       PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/own_server.py ${rejoin} ${subject})
   endforeach()
+  rejoin_test("e2e/servers: crash reports of Python, and rejected responses" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/crash_reports.py ${rejoin} Python Responses)
+  rejoin_test("e2e/servers: crash reports of other runtimes" TIER extended TARGETS rejoin
+    PACKAGES ${go} ${java} rustc@rustc nodejs@node
+    COMMAND python3 -B ${here}/e2e/servers/crash_reports.py ${rejoin} Runtimes)
   rejoin_test("e2e/servers: gdb, tshark and sanitizers work with a run" TIER extended TARGETS rejoin
     PACKAGES gdb tshark COMMAND python3 -B ${here}/e2e/servers/blind_spots.py ${rejoin} Tools)
   rejoin_test("e2e/servers: a node runs from a tree of debootstrap" TIER nightly TARGETS rejoin
