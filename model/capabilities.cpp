@@ -9,8 +9,10 @@ Capabilities capabilities_of(const Schedule& schedule) {
   const SystemOptions& system = schedule.cluster.system;
   if (system.name.empty()) return kBuiltinCapabilities;
   const SystemSpec* const spec = spec_of(system);
-  return spec == nullptr || spec->capabilities == nullptr ? Capabilities{}
-                                                          : spec->capabilities(system);
+  Capabilities out = spec == nullptr || spec->capabilities == nullptr ? Capabilities{}
+                                                                      : spec->capabilities(system);
+  out.hides_owners = schedule.cluster.copies != 0;
+  return out;
 }
 
 }  // namespace rejoin

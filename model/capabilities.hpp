@@ -30,6 +30,8 @@ struct Capabilities {
   bool is_checked_by_reads = false;
   // A direct read returns the node's own copy. Otherwise the node may forward it.
   bool reads_own_copy = true;
+  // Each key has only some of the nodes as its owners, and only requests show which.
+  bool hides_owners = false;
 };
 
 inline constexpr Capabilities kBuiltinCapabilities{.reports_members = true,

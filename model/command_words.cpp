@@ -54,6 +54,7 @@ std::optional<std::vector<NodeId>> list_named(const std::string& name,
   const auto role = roles.find(is_own ? scope.system.role : name);
   if (role == roles.end() && !is_own) return std::nullopt;
   std::vector<NodeId> out = role == roles.end() ? scope.nodes : role->second;
+  if (role == roles.end() && !scope.system.peers.empty()) out = scope.system.peers;
   if (name == "others") std::erase(out, scope.self);
   return out;
 }

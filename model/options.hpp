@@ -15,6 +15,7 @@
 #include "model/params.hpp"
 #include "model/random.hpp"
 #include "model/record.hpp"
+#include "model/sharding.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -251,6 +252,8 @@ struct SystemOptions {
   std::string role{};                                  // of this node; empty without roles
   std::map<std::string, std::vector<NodeId>> roles{};  // the initial members of each
   Deployment deployment{};                             // of unmodified programs
+  Sharding sharding{};
+  std::vector<NodeId> peers{};  // If a run sets them, they are `{peers}` in place of all nodes.
 };
 
 struct ReplicationOptions {

@@ -75,4 +75,54 @@ bool has_setup_phase(const ClusterOptions& cluster) {
           cluster.system.deployment != Deployment{});
 }
 
+bool hides_spares(const ClusterOptions& cluster) {
+  return cluster.hides_spares || cluster.copies != 0;
+}
+
+bool claims_repairs(const ClusterOptions& cluster) {
+  return std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
+    return !system->sharding.repaired.empty();
+  });
+}
+
+bool lists_owners(const ClusterOptions& cluster) {
+  return std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
+    return !system->sharding.owners.request.empty();
+  });
+}
+
+bool awaits_replicas(const Step& step) {
+  const auto* const wait = std::get_if<action::Wait>(&step.action);
+  return wait != nullptr && wait->for_replicas;
+}
+
+bool has_rounds(const Schedule& schedule) {
+  return std::ranges::any_of(schedule.timeline, awaits_replicas);
+}
+
+bool runs_commands(const Schedule& schedule, ClientId client) {
+  if (schedule.cluster.system.name != kProgramSystem) return false;
+  const auto selects = [client](const Selector& host) {
+    using Kind = Selector::Kind;
+    return host.kind == Kind::clients || host.kind == Kind::all ||
+           (host.kind == Kind::client && host.client == client);
+  };
+  const auto runs_there = [&selects](const action::Inject& step) {
+    return step.params.has("command") && step.params.has("on") &&
+           std::ranges::any_of(step.params.get<Selectors>("on"), selects);
+  };
+  for (const Step& step : schedule.timeline) {
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    if (inject != nullptr && runs_there(*inject)) return true;
+  }
+  return std::ranges::any_of(schedule.cluster.setup, runs_there);
+}
+
+bool has_client_machines(const Schedule& schedule) {
+  for (ClientId client(1); client.value <= schedule.cluster.clients; client = client.next()) {
+    if (runs_commands(schedule, client)) return true;
+  }
+  return system_with_driver(schedule.cluster) != nullptr;
+}
+
 }  // namespace rejoin

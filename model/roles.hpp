@@ -14,7 +14,7 @@ namespace rejoin {
 [[nodiscard]] const SystemOptions& system_on(const ClusterOptions& cluster, NodeId node);
 // That of each role, or the only one.
 [[nodiscard]] std::vector<const SystemOptions*> systems_in(const ClusterOptions& cluster);
-// Null if clients have no machines of their own.
+// Null if clients have no driver.
 [[nodiscard]] const SystemOptions* system_with_driver(const ClusterOptions& cluster);
 
 [[nodiscard]] std::vector<NodeId> nodes_in_role(const ClusterOptions& cluster,
@@ -30,5 +30,18 @@ namespace rejoin {
 [[nodiscard]] bool has_followers(const ClusterOptions& cluster, const Role& role);
 // Whether the timeline waits until the cluster is set up.
 [[nodiscard]] bool has_setup_phase(const ClusterOptions& cluster);
+// Whether the lists of peers leave out the nodes that join later, and clients those that are
+// absent.
+[[nodiscard]] bool hides_spares(const ClusterOptions& cluster);
+// Whether some role says how its nodes claim a repair, or has a request for the owners of a key.
+[[nodiscard]] bool claims_repairs(const ClusterOptions& cluster);
+[[nodiscard]] bool lists_owners(const ClusterOptions& cluster);
+// Whether some step waits until the replicas agree.
+[[nodiscard]] bool awaits_replicas(const Step& step);
+[[nodiscard]] bool has_rounds(const Schedule& schedule);
+// Whether a step or the setup runs a command on the machine of that client.
+[[nodiscard]] bool runs_commands(const Schedule& schedule, ClientId client);
+// Whether clients have machines with an operating system, for a driver or for commands.
+[[nodiscard]] bool has_client_machines(const Schedule& schedule);
 
 }  // namespace rejoin

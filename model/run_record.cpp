@@ -42,6 +42,12 @@ void RunRecord::decide(Verdict result, Diagnosis why) {
   reason = std::move(why);
 }
 
+MonotonicTime RunRecord::timeline_time(MonotonicTime time) const {
+  MonotonicTime out = time - setup_time;
+  for (const auto& [from, until] : standstills) out -= std::clamp(time, from, until) - from;
+  return out;
+}
+
 void RunRecord::warn(Diagnosis warning) {
   warnings.push_back(warning.says);
   diagnoses.push_back(std::move(warning));

@@ -114,6 +114,7 @@ struct FaultRecord {
   // fault was in force or a node was not ready while it ran.
   enum class Command : std::uint8_t { none, succeeded, failed, disturbed };
   Command command = Command::none;
+  std::string withheld{};  // why `if-tolerated` has kept it from happening, as a clause
 };
 
 // A time in which a node that had run was down.
@@ -221,6 +222,10 @@ struct RunRecord {
   // If a periodic pass might have repaired what a final check found, these settings (`PATH=VALUE`)
   // make the recovery phase wait for it.
   std::vector<std::string> settings_to_await_pass{};
+  // The times from and until which the timeline stood still, to wait for the replicas.
+  std::vector<std::pair<MonotonicTime, MonotonicTime>> standstills{};
+  // The `at` that makes a step fire at this time of the run.
+  [[nodiscard]] MonotonicTime timeline_time(MonotonicTime time) const;
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

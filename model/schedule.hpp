@@ -194,13 +194,18 @@ struct Inject {
   // Drawn by a nemesis: that it touches nothing (its target is down already) proves nothing wrong.
   bool may_miss = false;
   // It is withheld if the voters of the moment would have no majority without a target's log.
+  // In an external system, it waits until other nodes have the acknowledged writes.
   bool if_tolerated = false;
 };
 // Takes back the fault of the step with that label, if it is in force.
 struct End {
   std::string label;
 };
-struct Wait {};  // nothing: a label for the table, or a pause
+// A label for the table, or a pause.
+struct Wait {
+  // It lasts until the replicas agree. The clock of the `at` steps stands still meanwhile.
+  bool for_replicas = false;
+};
 }  // namespace action
 
 using Action =
@@ -273,6 +278,9 @@ struct ClusterOptions {
   std::map<NodeId, InitialLog> initial_logs{};
   std::vector<Role> roles{};
   std::vector<action::Inject> setup{};  // commands (the fault `run`), before the timeline
+  // `cluster.replication` of an external system. With 0, every node has every key.
+  std::uint32_t copies = 0;
+  bool hides_spares = false;  // see roles.hpp
 };
 
 struct Schedule {

@@ -43,8 +43,9 @@ struct SystemRequest {
   std::string redirect{};
   // Only for a driver, which runs on the client's machine.
   NodeId target{};
-  bool is_pinned = false;  // the scenario names the target; else it is only a suggestion
-  std::string level{};     // empty: the scenario names none
+  bool is_pinned = false;        // the scenario names the target; else it is only a suggestion
+  std::string level{};           // empty: the scenario names none
+  bool asks_for_owners = false;  // in place of the value; only programs get this
 };
 
 struct SystemAnswer {
@@ -52,7 +53,11 @@ struct SystemAnswer {
   ResultKind result{};
   Value value{};  // of a read that found something; of a transaction, its outputs
   NodeId instead{};
-  std::string redirect{};  // with `instead`: text that the client passes on, such as a URL
+  std::string redirect{};        // with `instead`: text that the client passes on, such as a URL
+  bool is_not_owner = false;     // With `unavailable`: the node does not own the key.
+  std::string why{};             // the reason for a refusal, for people
+  bool is_unusable = false;      // The node responded, but our client could not use that.
+  std::vector<NodeId> owners{};  // see SystemRequest::asks_for_owners
 };
 
 // A host that nodes can send to, beside one another: see SystemSpec::make_services.

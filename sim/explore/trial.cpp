@@ -272,7 +272,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   }
   if (!record.violations.empty()) {
     out.first_violation =
-        std::ranges::min(record.violations, {}, &Violation::at).at - record.setup_time;
+        record.timeline_time(std::ranges::min(record.violations, {}, &Violation::at).at);
   }
   // What is promised besides may have nothing to judge; what was asked for may not.
   std::vector<std::string> asked = required_invariants(schedule);
@@ -287,9 +287,15 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   std::erase_if(out.unjudged,
                 [&out](const auto& each) { return !out.judged.contains(each.first); });
   for (const Transition& transition : record.transitions) {
-    out.began[transition.label] = transition.at - record.setup_time;
+    out.began[transition.label] = record.timeline_time(transition.at);
   }
-  for (const Signature& each : out.signatures) out.broke.push_back(sentence_of(each, record));
+  for (const Signature& each : out.signatures) {
+    out.broke.push_back(sentence_of(each, record));
+    const Violation* const violation = violation_of(each, record);
+    if (violation == nullptr) continue;
+    const auto example = violation->fields.find("example_key");
+    out.keys[to_text(each)] = example == violation->fields.end() ? violation->key : example->second;
+  }
   return out;
 }
 

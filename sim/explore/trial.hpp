@@ -76,6 +76,7 @@ struct Trial {
   std::vector<std::string> warning_codes{};  // one for each warning
   std::uint64_t drawn_faults = 0;            // that a nemesis injected
   DrawnFeatures features{};
+  std::map<std::string, Key> keys{};  // by signature: a key that shows it, or an empty one
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   // What a search saves it for: `signatures`, or the one signature of an UNKNOWN run.
@@ -91,7 +92,7 @@ struct Trial {
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
                 variation, mutation, leads, served, missed, warnings, hashes, setup_time,
-                first_violation, scope, reason, warning_codes, drawn_faults, features)
+                first_violation, scope, reason, warning_codes, drawn_faults, features, keys)
 };
 
 // The schedule that the variation draws, if it can be run; else the first problem.

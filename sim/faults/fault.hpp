@@ -37,7 +37,8 @@ class Agenda {
   virtual ~Agenda() = default;
   virtual void after(Duration delay, std::function<void()> act) = 0;
   // Shows the watcher what processes report to an operator from now on: fact::Logged,
-  // fact::ProcessHalted and fact::ClusterFounded. The watcher must not act on the kernel.
+  // fact::ProcessStarted, fact::ProcessHalted and fact::ClusterFounded. The watcher must not act on
+  // the kernel.
   using Watcher = std::function<void(const FactSource& source, const Fact& fact)>;
   virtual void watch_reports(const Watcher& /*watcher*/) {}
   // The step does not complete until it is released. `unmet` completes "expected ...", or is empty.
@@ -45,6 +46,8 @@ class Agenda {
   virtual void release_step(const std::string& /*unmet*/) {}
   // How long it is until the next step with `at` starts.
   [[nodiscard]] virtual Duration time_to_next_step() const { return kNoLimit; }
+  // Whether a fault is in force that will end by itself.
+  [[nodiscard]] virtual bool awaits_end_of_fault() const { return false; }
 };
 
 // Where and with what a fault strikes. Kernel and agenda outlive the injection; the site does not.
@@ -62,7 +65,8 @@ struct FaultSite {
   std::string_view label{};  // of the step
   // Resolves selectors at the time of the call. May be empty. A copy may outlive the site.
   std::function<std::vector<Address>(const Selectors&)> resolve{};
-  std::optional<Duration> lasts{};  // the `for` of the step
+  std::optional<Duration> lasts{};     // the `for` of the step
+  const Schedule* schedule = nullptr;  // null outside a timeline
 };
 
 struct Injection {

@@ -19,6 +19,7 @@ constexpr std::string_view kAllProcesses = "all";
 bool may_select(const Selector& host, const Role& role, const ClusterOptions& cluster) {
   using Kind = Selector::Kind;
   const Kind kind = host.kind;
+  if (kind == Kind::client || kind == Kind::clients) return role.name == cluster.system.role;
   if (kind == Kind::node) return role_of(cluster, host.node) == &role;
   if (kind == Kind::role || kind == Kind::random_in_role) return role.name == host.argument;
   if (kind == Kind::member || kind == Kind::members) return role.holds_data;

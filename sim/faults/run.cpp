@@ -129,12 +129,14 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "run",
-     .help = "run a command on nodes of real programs, one by one, and wait for it",
+     .help = "run a command on nodes or clients of real programs, one by one, and wait for it",
      .kind = FaultClass::operation,
      .params = {param_spec("command", ParamType::text, "",
                            "the command, with placeholders and without a shell; the other "
                            "parameters may stand beside `run` in the step"),
-                param_spec("on", ParamType::hosts, "node-1", "the nodes"),
+                param_spec(
+                    "on", ParamType::hosts, "node-1",
+                    "the nodes, or clients such as client-1, whose machines a nemesis then spares"),
                 param_spec("expect", ParamType::choice, "ok", "its exit status: 0, not 0, or any",
                            {"ok", "failure", "any"}),
                 param_spec("output", ParamType::text, "anything",

@@ -47,7 +47,8 @@ enum rejoin_result {
   REJOIN_VALUE = 2,     /* a read found `value` */
   REJOIN_NOT_FOUND = 3, /* a read found nothing */
   REJOIN_REFUSED = 4,   /* the request had no effect and never will */
-  REJOIN_ASK = 5        /* redirect the client to `node` */
+  REJOIN_ASK = 5,       /* redirect the client to `node` */
+  REJOIN_NOT_OWNER = 6  /* like REJOIN_REFUSED, because this node does not own the key */
 };
 
 enum rejoin_status { REJOIN_DONE = 0, REJOIN_NO_FILE = 1, REJOIN_FAILED = 2 };

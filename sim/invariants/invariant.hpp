@@ -82,7 +82,8 @@ struct Finding {
 };
 
 class Machines;       // sim/invariants/machines.hpp
-struct ReplicaReads;  // sim/invariants/replica_reads.hpp
+struct ReplicaReads;  // sim/invariants/reads/copies.hpp
+class RepairClaims;   // sim/invariants/reads/repair_claims.hpp
 
 // What invariants must know of a run, mostly of its end, and no fact tells.
 struct Aftermath {
@@ -107,6 +108,7 @@ struct Aftermath {
   const Schedule* schedule = nullptr;           // null without a run, as for an imported history
   const Machines* machines = nullptr;           // likewise
   bool stages_moves = false;
+  const RepairClaims* repair_claims = nullptr;  // null unless the system has `repaired`
 
   // Whether the user asked for the invariant. Otherwise it runs as a guarantee or an audit.
   [[nodiscard]] bool is_requested(std::string_view invariant) const;
@@ -245,6 +247,7 @@ struct InvariantTraits {
   // a seed warns, and does not fail.
   bool needs_lasting_fault = false;
   bool needs_final_reads = false;  // the last read of a key is retried if it gets no answer
+  bool reads_claims = false;       // for external systems, it needs Aftermath::repair_claims
 };
 
 struct InvariantSpec {

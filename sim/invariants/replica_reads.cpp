@@ -9,42 +9,19 @@ namespace rejoin::sim {
 namespace replica_reads {
 namespace {
 
-using Reads = std::vector<Operation>;
 constexpr std::size_t kExamplesMax = 5;
 
-bool agree(const Operation& a, const Operation& b) {
-  return a.result == b.result && a.value == b.value;
-}
-
-const Operation* missed_by(const Operation& read, const World& world) {
-  return world.missed_write(read.key, read.observed, kForever);
-}
-
-// The most common of the answers that miss no acknowledged write. Null if all miss one.
-const Operation* best_of(const Reads& reads, const World& world) {
-  const Operation* best = nullptr;
-  std::ptrdiff_t most = 0;
-  for (const Operation& read : reads) {
-    if (!is_answered_read(read) || missed_by(read, world) != nullptr) continue;
-    const auto alike =
-        std::ranges::count_if(reads, [&](const Operation& other) { return agree(read, other); });
-    if (alike <= most) continue;
-    best = &read;
-    most = alike;
+void add_answers(const CopyReads& reads, const World& world, Evidence& evidence) {
+  for (const CopyRead& each : reads) {
+    const Operation& read = each.read;
+    const std::string answer = is_answered_read(read) ? returned_text(read, world) : each.why;
+    if (each.disowns) {
+      evidence.add(read.invoked, to_name(read.via), "does not own " + read.key);
+    } else if (!answer.empty()) {
+      evidence.add(read.invoked, to_name(read.via),
+                   "answers a direct read of " + read.key + " with " + answer);
+    }
   }
-  return best;
-}
-
-void add_answers(const Reads& reads, const World& world, Evidence& evidence) {
-  for (const Operation& read : reads) {
-    if (!is_answered_read(read)) continue;
-    evidence.add(read.invoked, to_name(read.via),
-                 "answers a direct read of " + read.key + " with " + returned_text(read, world));
-  }
-}
-
-std::string no_answer(const Operation& read) {
-  return to_name(read.via) + " did not answer a direct read of " + read.key;
 }
 
 std::string waited_text(const ReplicaReads& all) {
@@ -53,10 +30,9 @@ std::string waited_text(const ReplicaReads& all) {
 }
 
 // All replicas have answered, and each misses an acknowledged write.
-Finding loss_in(const Reads& reads, const ReplicaReads& all, const World& world) {
-  const Operation& lost = *missed_by(reads.front(), world);
+Finding loss_in(const Operation& lost, const ReplicaReads& all, const World& world) {
   Evidence evidence;
-  add_answers(reads, world, evidence.add(lost));
+  add_answers(all.by_key.at(lost.key), world, evidence.add(lost));
   return {.key = lost.key,
           .says = "the acknowledged " + version_text(lost.id, world) + " of " + lost.key +
                   " is lost: at the end no live replica returns it or anything newer" +
@@ -70,7 +46,7 @@ Finding loss_in(const Reads& reads, const ReplicaReads& all, const World& world)
 std::string symptom_of(const Operation& read, const World& world) {
   if (read.result != ResultKind::value) return {};
   if (read.observed.empty()) return "unwritten-value";
-  const Operation* const missed = missed_by(read, world);
+  const Operation* const missed = write_missed_by(read, world);
   return missed != nullptr && missed->kind == OperationKind::remove ? "deleted-key" : "";
 }
 
@@ -79,7 +55,7 @@ struct Differences {
   std::uint64_t keys = 0;
 
   void add(const Operation& read, const World& world) {
-    const bool is_behind = missed_by(read, world) != nullptr;
+    const bool is_behind = write_missed_by(read, world) != nullptr;
     by_code[!is_behind                         ? "diverged"
             : read.result == ResultKind::value ? "stale"
                                                : "missing"]
@@ -100,9 +76,10 @@ struct Differences {
     const Operation& read = *wrong.front();
     Evidence evidence;
     std::string example = "it returns " + returned_text(read, world) + " for " + read.key;
-    const Operation* last = missed_by(read, world);
+    const Operation* last = write_missed_by(read, world);
     if (last == nullptr) {
-      const Operation& best = *best_of(all.by_key.at(read.key), world);
+      const Operation& best =
+          *state_of_key(read.key, all.by_key.at(read.key), all.census, world).best;
       example += ", where " + to_name(best.via) + " returns " + returned_text(best, world);
       last = &world.history_of(read.key)->writes.back();
     }
@@ -125,53 +102,61 @@ struct Differences {
   }
 };
 
+// The keys that have one kind of defect at one node.
+struct Defects {
+  KeyState::Defect first;
+  std::vector<Key> keys{};
+
+  [[nodiscard]] Finding finding(const ReplicaReads& all, const World& world) const {
+    Evidence evidence;
+    add_answers(all.by_key.at(keys.front()), world, evidence);
+    return {.node = first.node,
+            .key = keys.front(),
+            .says = "at the end " + first.says + waited_text(all) + ". This affects " +
+                    std::to_string(keys.size()) + " of " + count_text(all.by_key.size(), "key"),
+            .evidence = evidence.lines(),
+            .code = first.code,
+            .fields = Details().add("keys", std::uint64_t{keys.size()}).take()};
+  }
+};
+
 }  // namespace
 }  // namespace replica_reads
 
-bool is_settled(const std::vector<Operation>& reads, const World& world) {
-  const Operation* const best = replica_reads::best_of(reads, world);
-  return std::ranges::all_of(reads, [best](const Operation& read) {
-    return best != nullptr && replica_reads::agree(read, *best);
-  });
-}
-
-WriteFate fate_by_reads(const Key& key, const std::vector<Operation>& reads, const World& world) {
-  const auto first = std::ranges::find_if(reads, is_answered_read);
-  const Operation* const missed = world.missed_write(
-      key, first == reads.end() ? std::vector<RequestId>() : first->observed, kForever);
-  if (missed == nullptr || replica_reads::best_of(reads, world) != nullptr) return {};
-  const bool is_lost = !reads.empty() && std::ranges::all_of(reads, is_answered_read) &&
-                       world.durability().is_served(world, world.partition_of_key(key));
-  return {is_lost ? WriteFate::State::lost : WriteFate::State::unavailable, missed};
-}
-
 void ReplicaInvariant::check_reads_agree(const World& world, FactTime now) {
+  const ReplicaReads& all = *aftermath().replica_reads;
   std::map<NodeId, replica_reads::Differences> wrong;
-  for (const auto& [key, reads] : aftermath().replica_reads->by_key) {
-    const auto silent = std::ranges::find(reads, ResultKind::none, &Operation::result);
-    if (silent != reads.end()) leave_undecided(replica_reads::no_answer(*silent));
-    if (std::ranges::count_if(reads, is_answered_read) < 2) continue;
-    count_judgement();
-    const Operation* const best = replica_reads::best_of(reads, world);
-    for (const Operation& read : reads) {
-      if (is_answered_read(read) && (best == nullptr || !replica_reads::agree(read, *best)))
-        wrong[read.via].add(read, world);
+  std::map<std::pair<std::string, NodeId>, replica_reads::Defects> defects;
+  for (const auto& [key, reads] : all.by_key) {
+    const KeyState state = state_of_key(key, reads, all.census, world);
+    if (state.undecided_by != nullptr) leave_undecided(unread_text(*state.undecided_by));
+    if (state.is_compared) count_judgement();
+    for (const Operation* const read : state.wrong) wrong[read->via].add(*read, world);
+    for (const KeyState::Defect& each : state.defects) {
+      defects.try_emplace({each.code, each.node}, replica_reads::Defects{each})
+          .first->second.keys.push_back(key);
     }
   }
-  for (const auto& [node, differences] : wrong)
-    report(now.at, now.event, differences.finding(*aftermath().replica_reads, judged(), world));
+  // Wrong copies usually follow from the defects, so those come first.
+  for (const auto& [kind, each] : defects) report(now.at, now.event, each.finding(all, world));
+  for (const auto& [node, each] : wrong)
+    report(now.at, now.event, each.finding(all, judged(), world));
 }
 
 void ReplicaInvariant::check_reads_keep_writes(const World& world, FactTime now) {
-  for (const auto& [key, reads] : aftermath().replica_reads->by_key) {
+  const ReplicaReads& all = *aftermath().replica_reads;
+  for (const auto& [key, reads] : all.by_key) {
     if (world.history_of(key)->acknowledged.empty()) continue;
     count_judgement();
-    const auto unread = std::ranges::find_if_not(reads, is_answered_read);
-    if (fate_by_reads(key, reads, world).state == WriteFate::State::lost) {
-      report(now.at, now.event, replica_reads::loss_in(reads, *aftermath().replica_reads, world));
-    } else if (unread != reads.end() && replica_reads::best_of(reads, world) == nullptr) {
-      leave_undecided(replica_reads::no_answer(*unread) +
+    const KeyState state = state_of_key(key, reads, all.census, world);
+    if (state.best != nullptr) continue;
+    if (state.fate.state == WriteFate::State::lost) {
+      report(now.at, now.event, replica_reads::loss_in(*state.fate.write, all, world));
+    } else if (!state.unread.empty()) {
+      leave_undecided(unread_text(*state.unread.front()) +
                       ", and no other replica has its last acknowledged write");
+    } else if (all.census.down.empty()) {
+      leave_undecided("too few nodes answered as owners of " + key);
     }
   }
 }

@@ -220,7 +220,7 @@ REJOIN_INLINE inline Copy World::copy_of_owner(NodeId id, const KeyHistory& hist
 }
 
 Copy World::copy_of(const ShadowRecord* record, const KeyHistory& history) const {
-  if (!shows_stores()) return Copy::current;
+  if (!shows_stores() || system().hides_owners) return Copy::current;
   const std::vector<RequestId> held =
       record == nullptr ? std::vector<RequestId>() : record->origins();
   if (missed(history, held, history.newest) == nullptr) return Copy::current;

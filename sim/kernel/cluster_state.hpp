@@ -2,6 +2,7 @@
 // protocol in which any node may reply. The system under test cannot see it.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -10,6 +11,7 @@
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "model/system.hpp"
 
 namespace rejoin::sim {
 
@@ -36,6 +38,18 @@ struct KnownSpins {
   bool must_restart = false;
 };
 
+// Requests that the run itself makes on a node's machine. They do not cross the network, and are
+// not part of the history.
+struct Inspections {
+  // Their ids are those of client-1 from this number on.
+  static constexpr std::uint64_t kFirstNumber = 1ULL << 40U;
+  // This signal makes a machine take its requests. It is just below the timers of a client.
+  static constexpr TimerId kSignal{(static_cast<std::uint64_t>(Channel::client) << 56U) - 1};
+
+  std::map<NodeId, std::vector<SystemRequest>> waiting{};  // by machine
+  std::function<void(std::uint64_t number, const SystemAnswer& answer)> on_answer{};
+};
+
 struct ClusterSlot {
   const Schedule* schedule = nullptr;
   std::unique_ptr<ClusterState> state{};  // made by the first node that needs it
@@ -44,6 +58,9 @@ struct ClusterSlot {
   KnownSpins spins{};
   // Why some assertions of a program may not have been read. Empty if all were.
   std::string unread_assertions{};
+  Inspections inspections{};
+  std::set<NodeId> leaving{};  // They were told to leave, and have not got a new disk since.
+  std::function<bool(NodeId)> awaits_exit{};  // whether a step waits for the node to halt
 };
 
 // Implemented by the Machine that a run gives to a registered system.

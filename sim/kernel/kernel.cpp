@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "model/check.hpp"
+#include "model/operator.hpp"
 #include "model/random.hpp"
 #include "sim/kernel/disk.hpp"
 #include "sim/kernel/engine.hpp"
@@ -263,6 +264,10 @@ bool Kernel::start(Address host, RestartOptions options) {
 bool Kernel::crash(Address host, CrashScope scope) {
   Host* const found = impl_->find(host);
   return found != nullptr && found->crash(scope);
+}
+
+void Kernel::retire(Address host) {
+  if (Host* const found = impl_->find(host)) found->halt_with(HaltCode::departed, kHasLeft);
 }
 
 bool Kernel::has_pending_start() const {

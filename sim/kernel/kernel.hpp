@@ -236,6 +236,8 @@ class Kernel {
   bool start(Address host, RestartOptions options = {});
   // Kills the process; false when it is down already.
   bool crash(Address host, CrashScope scope = CrashScope::machine);
+  // Ends the running process after this event, and makes the host a spare.
+  void retire(Address host);
   [[nodiscard]] bool is_up(Address host) const;
   // Whether the start of some host is scheduled, and has not happened yet.
   [[nodiscard]] bool has_pending_start() const;

@@ -54,6 +54,8 @@ class Operable {
   [[nodiscard]] virtual int stops() const = 0;
   // For all later starts: a single word replaces the executable, and several the whole command.
   virtual void install(const std::string& process, const std::string& program) = 0;
+  // Sends the request or runs the command of `leave`. From now on, a clean exit is a departure.
+  virtual void leave(const std::shared_ptr<Errand>& errand) { run(errand); }
 
  protected:
   ~Operable() = default;

@@ -42,7 +42,8 @@ class Accountant {
   RequestLedger count_all() {
     for (const TestRequest& each : schedule_.requests) {
       if (each.kind == RequestKind::fault) count_fault(each);
-      if (each.kind == RequestKind::incident) ledger_.count(each, each.omission);
+      if (each.kind == RequestKind::incident || each.kind == RequestKind::step)
+        ledger_.count(each, each.omission);
     }
     for (const TestRequest& each : schedule_.requests) {
       if (each.kind == RequestKind::preset || each.kind == RequestKind::fault_class)
@@ -111,6 +112,9 @@ class Accountant {
       return Omission{Cause::run, "never-fired", "the step never fired",
                       "change its `when` or `at`"};
     const FaultRecord& fault = *found->second;
+    if (!fault.withheld.empty())
+      return Omission{Cause::run, "withheld", fault.withheld,
+                      "try more seeds, or leave pauses in a workload of plain writes"};
     if (fault.touched == 0)
       return Omission{Cause::run, "no-target", "there was nothing to act on",
                       "change the `target` or the time"};

@@ -32,19 +32,23 @@ WriteTally Anomalies::tally(const ReplicaReads* replica_reads, bool is_over) con
   WriteTally out;
   if (replica_reads != nullptr) {
     for (const auto& [key, reads] : replica_reads->by_key)
-      out.add(fate_by_reads(key, reads, world_));
+      out.add(state_of_key(key, reads, replica_reads->census, world_).fate);
     return out;
   }
   if (world_.shows_stores()) return world_.durability().tally(world_, is_over);
   for (const auto& [key, by_node] : last_reads_) {
-    std::vector<Operation> reads;
+    CopyReads reads;
+    ReplicaCensus census;
     bool is_complete = true;
     for (const NodeId owner : world_.map().owners_of(world_.partition_of_key(key))) {
-      if (!world_.node(owner).up) continue;
+      if (!world_.node(owner).up) {
+        census.down.push_back(owner);
+        continue;
+      }
       is_complete = is_complete && by_node.contains(owner);
-      if (is_complete) reads.push_back(by_node.at(owner));
+      if (is_complete) reads.push_back({by_node.at(owner)});
     }
-    if (is_complete && is_over) out.add(fate_by_reads(key, reads, world_));
+    if (is_complete && is_over) out.add(state_of_key(key, reads, census, world_).fate);
   }
   return out;
 }
@@ -81,7 +85,7 @@ void Anomalies::add_to(RunRecord& record, const WriteTally& writes, bool has_rea
     record.warn({"write-unavailable",
                  "the acknowledged " + version_text(write->id, world_) + " of " + write->key +
                      " is unavailable: " +
-                     (holders.empty() ? "no running replica shows it, but others are down"
+                     (holders.empty() ? "no replica that could be read has it"
                                       : "it is only on " + list_text(holders) +
                                             ", and no running owner has it"),
                  {{"key", write->key}, {"nodes", list_text(holders)}}});

@@ -115,6 +115,41 @@ void check_expectations(const Schedule& schedule, End end, RunRecord& record) {
   check_steps(schedule, end, record);
 }
 
+namespace {
+
+std::string_view why_unfired(const Trigger& trigger, const Schedule& schedule) {
+  const auto* const when = std::get_if<trigger::When>(&trigger);
+  if (when != nullptr && when->what == trigger::When::What::removed &&
+      schedule.node.membership.remove_after == kNoLimit) {
+    return "no member was removed, and membership.remove-after is never";
+  }
+  if (when != nullptr) return "its `when` condition never occurred";
+  if (std::holds_alternative<trigger::Quiet>(trigger))
+    return "the cluster was never quiet for that long";
+  return "the previous step did not complete";
+}
+
+}  // namespace
+
+// What the first of them waits for, and how much of the schedule was played without it: an edit
+// of the code may have taken away what a saved schedule is anchored to.
+void note_unfired(const Schedule& schedule, const std::vector<std::size_t>& unfired,
+                  RunRecord& record) {
+  const std::size_t all = schedule.timeline.size();
+  for (const std::size_t step : unfired) {
+    const Step& what = schedule.timeline[step];
+    record.unfired.push_back(what.label);
+    Diagnosis missed =
+        unmet::kNeverFired.with({what.label, what.where.empty() ? "" : " (" + what.where + ")"});
+    if (step == unfired.front()) {
+      missed.says += ": " + std::string(why_unfired(what.trigger, schedule)) + "; " +
+                     std::to_string(all - unfired.size()) + " of " + std::to_string(all) +
+                     " steps were applied";
+    }
+    record.add_unmet(std::move(missed));
+  }
+}
+
 void note_unfinished_steps(const Schedule& schedule, RunRecord& record) {
   const Expectation& expect = schedule.expect;
   for (const FaultRecord& fault : record.faults) {

@@ -20,5 +20,8 @@ void note_unfinished_steps(const Schedule& schedule, RunRecord& record);
 // The reasons why a pass would prove nothing, except for those that `expect.vacuous` allows.
 [[nodiscard]] std::vector<std::string> reasons_for_vacuity(const Schedule& schedule,
                                                            const RunRecord& record);
+// Each of these steps of the timeline is a missed expectation.
+void note_unfired(const Schedule& schedule, const std::vector<std::size_t>& unfired,
+                  RunRecord& record);
 
 }  // namespace rejoin::sim

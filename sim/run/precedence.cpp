@@ -115,6 +115,8 @@ Diagnosis why_passed(const RunFindings& run) {
     says = "no violation was found, but transactions were checked only in part";
   if (std::ranges::count(run.warnings, "replica-not-read", &Diagnosis::code) != 0)
     says = "no violation was found, but not every replica could be read";
+  if (std::ranges::count(run.warnings, "copies-only-counted", &Diagnosis::code) != 0)
+    says = "no violation was found, but copies were only counted";
   says += admissions(run);
   return {"held", vacuity_text(run).empty() ? says : says + "; " + vacuity_text(run)};
 }

@@ -29,7 +29,7 @@
 #include "sim/run/observers/rejected_replies.hpp"
 #include "sim/run/observers/sampler.hpp"
 #include "sim/run/reads/final_reads.hpp"
-#include "sim/run/reads/replica_reader.hpp"
+#include "sim/run/reads/inspector.hpp"
 #include "sim/run/systems/attempts.hpp"
 #include "sim/run/systems/builtin/costs.hpp"
 #include "sim/run/systems/builtin/expired_writes.hpp"
@@ -127,11 +127,13 @@ class Runner final : public KernelListener {
     aftermath_.has_faults = [this] { return timeline_.has_faults(); };
     aftermath_.logs_first = system_->has_groups();
     aftermath_.election = schedule.node.raft.election.max;
+    if (ClusterSlot* const cluster = system.cluster_slot()) add_inspector(*cluster);
     judges_.inform(aftermath_);
     judges_.set_arbiter(std::bind_front(&GuaranteeScope::rule, &guarantees_));
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
   }
   ~Runner() override {
+    if (ClusterSlot* const cluster = system_->cluster_slot()) cluster->awaits_exit = {};
     if (options_.dispatch != nullptr) *options_.dispatch = {};
   }
   Runner(const Runner&) = delete;
@@ -151,9 +153,7 @@ class Runner final : public KernelListener {
       timeline_.begin(record_.setup_time);
       end = play();
     }
-    if (end == End::settled) end = settle();
-    if (end == End::settled) end = retry_final_reads();
-    if (end == End::settled && ReplicaReader::is_needed(schedule_)) end = read_replicas();
+    if (end == End::settled && !timeline_.has_diverged()) end = recover();
     if (!must_restart()) finish(end);
     return std::move(record_);
   }
@@ -177,19 +177,24 @@ class Runner final : public KernelListener {
     }
     // A retry that was given up may end while the replicas are read.
     if (final_reads_ && final_reads_->takes(told)) return;
-    if (replica_reader_ && replica_reader_->takes(told)) return;
     const Fact& fact = judge_fact(at, event, source, told);
     timeline_.on_fact(at, source, fact);
     if (RecoveryProgress* const progress = last_phase_.progress())
       progress->on_fact(at, source, fact);
     if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) {
       const ClusterState* const state = system_->cluster_state();
-      is_aborted_ = is_aborted_ || must_restart() || (state != nullptr && state->ends_run()) ||
-                    source.node.is_none() || capabilities_of(schedule_).reports_internals;
+      is_aborted_ = is_aborted_ || stops_early_ || must_restart() ||
+                    (state != nullptr && state->ends_run()) || source.node.is_none() ||
+                    capabilities_of(schedule_).reports_internals;
       if (setup_.is_under_way()) setup_.on_failure(source, *failed);
     }
   }
   void on_control(std::uint64_t id) override {
+    if (id >= Prober::kFirstControl) {
+      inspector_->on_control(id);
+      is_aborted_ = is_aborted_ || (stops_early_ && inspector_->has_false_claim());
+      return;
+    }
     setup_.is_under_way() ? setup_.on_control(id) : timeline_.on_control(id);
   }
   void on_repair_sent(Address from, Address to, ByteView frame, const Tag& tag,
@@ -237,6 +242,14 @@ class Runner final : public KernelListener {
     }
     for (RunObserver* each : options_.observers) observers_.add(*each);
     return observers_.trace();
+  }
+
+  void add_inspector(ClusterSlot& cluster) {
+    observers_.add(inspector_.emplace(cluster, kernel_, judges_.world(), aftermath_.has_faults));
+    timeline_.set_inspector(*inspector_);
+    cluster.awaits_exit = [this](NodeId node) { return timeline_.awaits_exit(node); };
+    aftermath_.repair_claims = inspector_->claims();
+    stops_early_ = has_rounds(schedule_) && schedule_.expect.violates.empty();
   }
 
   [[nodiscard]] bool clients_are_up() const {
@@ -308,7 +321,7 @@ class Runner final : public KernelListener {
   End play() {
     const Duration patience = schedule_.limits.patience;
     MonotonicTime patient{};
-    while (!timeline_.done()) {
+    while (!timeline_.done() && !timeline_.has_diverged()) {
       if (is_aborted_) return End::aborted;
       if (kernel_.now() >= patient) {
         if (timeline_.stuck(kernel_.now(), patience)) {
@@ -382,12 +395,15 @@ class Runner final : public KernelListener {
     return is_aborted_ ? End::aborted : bound();
   }
 
-  End read_replicas() {
-    replica_reader_.emplace(schedule_, kernel_, judges_.world(), timeline_);
-    if (!replica_reader_->read_all([this] { return advance(); }))
-      return is_aborted_ ? End::aborted : bound();
-    replica_reader_->add_warnings(record_);
-    aftermath_.replica_reads = &replica_reader_->reads();
+  End recover() {
+    if (inspector_) inspector_->on_recovery();
+    End end = settle();
+    if (end == End::settled) end = retry_final_reads();
+    if (end != End::settled || !inspector_ || !inspector_->has_final_check()) return end;
+    inspector_->converge([this](bool /*is_violated*/) { has_read_replicas_ = true; });
+    while (!has_read_replicas_) {
+      if (!advance()) return is_aborted_ ? End::aborted : bound();
+    }
     return End::settled;
   }
 
@@ -410,7 +426,10 @@ class Runner final : public KernelListener {
 
   void finish(End end) {
     commands_.add_to(record_, timeline_, options_.expectations);
-    note_unfired();
+    if (!timeline_.has_diverged()) note_unfired(schedule_, timeline_.unfired(), record_);
+    timeline_.add_to(record_);
+    has_read_replicas_ = has_read_replicas_ || timeline_.has_diverged();
+    if (has_read_replicas_) aftermath_.replica_reads = inspector_->reads();
     const WriteTally writes =
         anomalies_.tally(aftermath_.replica_reads, end == End::settled || end == End::cut_short);
     last_phase_.finish(record_, writes);
@@ -431,8 +450,9 @@ class Runner final : public KernelListener {
     record_.violations = judges_.violations();
     record_.excused = judges_.excused();
     for (const auto& [code, uses] : judges_.excuses_used()) count_excuse(code, uses, record_);
-    last_phase_.annotate(record_, (final_reads_ && final_reads_->has_given_up()) ||
-                                      (replica_reader_ && replica_reader_->has_given_up()));
+    last_phase_.annotate(
+        record_, (final_reads_ && final_reads_->has_given_up()) ||
+                     (aftermath_.replica_reads != nullptr && aftermath_.replica_reads->waited));
     if (!setup_.error().empty()) {
       Violation& error = record_.violations.emplace_back();
       error.invariant = "programs-behave";
@@ -459,6 +479,7 @@ class Runner final : public KernelListener {
     record_.unjudged = judges_.unjudged();
     record_.scope.undecided = judges_.undecided();
     record_.scope.bounds_ns = judges_.bounds_ns();
+    if (inspector_) inspector_->add_warnings(record_, has_read_replicas_);
     end_programs();
     omit_unused_assertions();
     omit_implicit_checks();
@@ -498,37 +519,6 @@ class Runner final : public KernelListener {
     record_.unjudged.erase(name);
   }
 
-  // What the first of them waits for, and how much of the schedule was played without it: an edit
-  // of the code may have taken away what a saved schedule is anchored to.
-  void note_unfired() {
-    const std::vector<std::size_t> unfired = timeline_.unfired();
-    const std::size_t all = schedule_.timeline.size();
-    for (const std::size_t step : unfired) {
-      const Step& what = schedule_.timeline[step];
-      record_.unfired.push_back(what.label);
-      Diagnosis missed =
-          unmet::kNeverFired.with({what.label, what.where.empty() ? "" : " (" + what.where + ")"});
-      if (step == unfired.front()) {
-        missed.says += ": " + std::string(why_unfired(what.trigger)) + "; " +
-                       std::to_string(all - unfired.size()) + " of " + std::to_string(all) +
-                       " steps were applied";
-      }
-      record_.add_unmet(std::move(missed));
-    }
-  }
-
-  [[nodiscard]] std::string_view why_unfired(const Trigger& trigger) const {
-    const auto* const when = std::get_if<trigger::When>(&trigger);
-    if (when != nullptr && when->what == trigger::When::What::removed &&
-        schedule_.node.membership.remove_after == kNoLimit) {
-      return "no member was removed, and membership.remove-after is never";
-    }
-    if (when != nullptr) return "its `when` condition never occurred";
-    if (std::holds_alternative<trigger::Quiet>(trigger))
-      return "the cluster was never quiet for that long";
-    return "the previous step did not complete";
-  }
-
   const Schedule& schedule_;
   const Schedule* full_size_;  // null unless schedule_ is a scaled model
   const System* const system_;
@@ -559,11 +549,13 @@ class Runner final : public KernelListener {
   Timeline timeline_;
   LastPhase last_phase_;
   std::optional<FinalReads> final_reads_;
-  std::optional<ReplicaReader> replica_reader_;
+  std::optional<Inspector> inspector_;  // of an external system
   Aftermath aftermath_;
   std::uint64_t events_max_ = schedule_.limits.events;
   Duration time_max_ = schedule_.limits.virtual_time;
   bool is_aborted_ = false;
+  bool stops_early_ = false;  // Later rounds would add nothing to a crash or a false claim.
+  bool has_read_replicas_ = false;
 };
 
 }  // namespace

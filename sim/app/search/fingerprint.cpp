@@ -50,6 +50,7 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
     }
     for (const auto& [name, command] : deployment.processes) words += ' ' + command;
     for (const auto& [path, file] : deployment.files) words += " \"" + file.source + '"';
+    words += ' ' + system->sharding.leave.command;
     Params params = system->params;
     params.set("deployment", words);
     add_named_files(params, out);

@@ -86,7 +86,6 @@ void Lab::locate_crash(std::uint64_t events_max) {
   const Summary before = ask({.kind = Task::Kind::original}).summary;
   original_.fired = before.fired;
   original_.end = before.end;
-  original_.setup_time = before.setup_time;
   original_.failures.front().at = before.end;
   original_.failures.front().event = lives + 1;
 }

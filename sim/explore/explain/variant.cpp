@@ -86,10 +86,10 @@ Summary summary_of(const RunRecord& record) {
   for (const auto& [name, count] : record.judged) {
     if (count == 0 || record.scope.undecided.contains(name)) out.unjudged.push_back(name);
   }
-  out.setup_time = record.setup_time;
   out.is_unknown = record.verdict == Verdict::unknown;
   for (const Transition& step : record.transitions) {
-    out.fired[step.label] = {.at = step.at, .what = step.what};
+    out.fired[step.label] = {
+        .at = step.at, .what = step.what, .due = record.timeline_time(step.at)};
   }
   for (const FaultRecord& step : record.faults) {
     const FaultTraits& traits = Faults::find(step.fault)->traits;
@@ -137,21 +137,19 @@ Schedule schedule_of(const Schedule& schedule, const Variant& variant, const Sum
   for (Step& step : out.timeline) {
     const auto fired = original.fired.find(step.label);
     const bool did_fire = fired != original.fired.end();
-    if (has(pinned, step.label)) step.trigger = trigger::At{fired->second.at - original.setup_time};
+    if (has(pinned, step.label)) step.trigger = trigger::At{fired->second.due};
     if (!has(variant.without, step.label)) continue;
     if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
       // A fault of a nemesis may miss its occasion; the empty step in its place may not.
       if (inject->may_miss && std::holds_alternative<trigger::When>(step.trigger)) {
-        step.trigger =
-            trigger::At{did_fire ? fired->second.at - original.setup_time : MonotonicTime{}};
+        step.trigger = trigger::At{did_fire ? fired->second.due : MonotonicTime{}};
       }
       // A run lasts until its faults are over. The variant must not pass by ending early.
       if (did_fire && inject->lasts && *inject->lasts <= original.end - fired->second.at) {
-        ends.push_back(
-            {.label = end_label(step.label),
-             .trigger = trigger::At{fired->second.at - original.setup_time + *inject->lasts},
-             .action = action::Wait{},
-             .where = step.where});
+        ends.push_back({.label = end_label(step.label),
+                        .trigger = trigger::At{fired->second.due + *inject->lasts},
+                        .action = action::Wait{},
+                        .where = step.where});
       }
     }
     step.action = action::Wait{};

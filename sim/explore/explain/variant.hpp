@@ -33,8 +33,9 @@ struct Fired {
   MonotonicTime at{};
   std::uint64_t event = 0;  // known of the original alone
   std::string what{};
-  Labels cures{};  // the steps whose nodes it starts again, if that is all it does
-  REJOIN_FIELDS(at, event, what, cures)
+  Labels cures{};       // the steps whose nodes it starts again, if that is all it does
+  MonotonicTime due{};  // the `at` that gives that time
+  REJOIN_FIELDS(at, event, what, cures, due)
 };
 
 // What a run came to.
@@ -48,10 +49,9 @@ struct Summary {
   std::uint64_t events = 0;
   std::string verdict_says{};
   std::string digest{};  // empty: the run took its process along
-  Duration setup_time{};
   bool is_unknown = false;
   REJOIN_FIELDS(is_unknown, failures, unjudged, fired, unfired, pinned, end, events, verdict_says,
-                digest, setup_time)
+                digest)
 
   [[nodiscard]] const Explanation::Failure* find(const std::string& name) const;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "model/roles.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 
 namespace rejoin::sim {
@@ -147,15 +148,16 @@ class Focus {
         return !fault->lasts || (since >= -reach && since - *fault->lasts <= reach);
       };
       const bool is_kept = row != record_.transitions.end() && row->at <= violation_.at &&
-                           (fault == nullptr ? std::holds_alternative<action::End>(step.action)
+                           (fault == nullptr ? std::holds_alternative<action::End>(step.action) ||
+                                                   awaits_replicas(step)
                                              : std::ranges::any_of(chosen, is_near));
       is_dropped.push_back(!is_kept);
-      if (is_kept) step.trigger = trigger::At{row->at - record_.setup_time + delay_of(step)};
+      if (is_kept) step.trigger = trigger::At{record_.timeline_time(row->at) + delay_of(step)};
     }
     out = without_steps(out, is_dropped);
     for (const std::size_t n : chosen) {
       out.timeline.push_back({.label = "operation-" + std::to_string(n + 1),
-                              .trigger = trigger::At{history_[n].invoked - record_.setup_time},
+                              .trigger = trigger::At{record_.timeline_time(history_[n].invoked)},
                               .action = action_of(history_[n]),
                               .where = {}});
     }

@@ -288,6 +288,7 @@ std::vector<ChosenParam> chosen_params(const Schedule& schedule) {
       if (given == inject->params.all().end() || given->second == fallback) continue;
       // The default is a power loss, which a program that survives kills need not survive.
       if (name == "of" && has_trait(schedule.cluster.system, &SystemSpec::is_program)) continue;
+      if (name == "keep_replicas" && !capabilities_of(schedule).has_node_options) continue;
       out.push_back({.step = i, .name = name, .fallback = fallback});
     }
   }

@@ -1,23 +1,19 @@
 #include "sim/explore/shrink/shrink.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <span>
 #include <utility>
 
-#include "model/text/strings.hpp"
+#include "model/roles.hpp"
 #include "sim/explore/budget.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/controls.hpp"
 #include "sim/explore/shrink/drawn_settings.hpp"
+#include "sim/explore/shrink/ground.hpp"
 #include "sim/explore/shrink/retries.hpp"
-#include "sim/faults/fault.hpp"
-#include "sim/invariants/invariant.hpp"
+#include "sim/explore/shrink/rounds.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/systems/promises.hpp"
 #include "sim/run/verify/canonical.hpp"
-#include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
@@ -32,121 +28,6 @@ constexpr int kInexactConfirmations = 12;
 constexpr std::size_t kFewFaults = 3;
 constexpr std::size_t kFewOperations = 10;
 constexpr std::uint64_t kOtherSeeds = 24;
-
-// What a failure rests on: the conditions of what mechanisms promise, faults that do not end, and
-// the time that repairs take and have after the last one.
-class Ground {
- public:
-  Ground(const Schedule& schedule, const Signature& signature)
-      : promised_(promised(schedule)),
-        endless_(endless(schedule)),
-        dead_(dead(schedule)),
-        longest_(longest(schedule)),
-        settle_(schedule.limits.settle),
-        settle_quiet_(schedule.limits.settle_quiet) {
-    const std::string& what = signature.what;
-    if (is_unknown(signature) && std::ranges::count(schedule.check, check_name(signature)) != 0)
-      undecided_ = check_name(signature);
-    const InvariantSpec* const spec = Invariants::find(what);
-    // An expectation that was missed: a node that was not whole again.
-    judged_last_ = what == "unmet" || is_unknown(signature) ||
-                   (spec != nullptr && spec->liveness) ||
-                   std::ranges::any_of(schedule.timeline, [](const Step& step) {
-                     const auto* const workload = std::get_if<action::Workload>(&step.action);
-                     return workload != nullptr && workload->is_final;
-                   });
-  }
-
-  // A drawn configuration may lose all guarantees except the one that was violated.
-  void keep_only(const std::string& invariant) {
-    std::erase_if(promised_, [&invariant](const auto& each) { return each.second != invariant; });
-    needs_all_ = promised_.empty();
-  }
-
-  // Whether a candidate that fails would show the same.
-  [[nodiscard]] bool holds(const Schedule& candidate) const {
-    if (!undecided_.empty() && std::ranges::count(candidate.check, undecided_) == 0) return false;
-    const auto& limits = candidate.limits;
-    const bool settles = limits.settle >= settle_ && limits.settle_quiet >= settle_quiet_;
-    if (judged_last_ && (!settles || !ends_as_much(candidate) || !is_as_fast(candidate))) {
-      return false;
-    }
-    const auto left = promised(candidate);
-    return needs_all_ ? std::ranges::includes(left, promised_)
-                      : std::ranges::find_first_of(left, promised_) != left.end();
-  }
-
- private:
-  // What is promised without giving up a condition. Of whatever it is: where a tombstone is
-  // forgotten too early, more breaks than what the promise is about.
-  static std::set<std::pair<std::string, std::string>> promised(const Schedule& schedule) {
-    std::set<std::pair<std::string, std::string>> out;
-    for (const Promise& promise : promises_of(schedule)) {
-      if (promise.unmet.empty()) out.emplace(promise.mechanism, promise.invariant);
-    }
-    return out;
-  }
-  // How long at most whatever has a part in a repair may take, by field: a connection that breaks
-  // later is mended later.
-  static std::map<const Field*, Duration> longest(const Schedule& schedule) {
-    std::map<const Field*, Duration> out;
-    for (const Field& field : fields()) {
-      if (is_any_of(field.section, {"", "limits", "tombstones"})) continue;
-      const ParamValue value = field.get(schedule, field);
-      if (const auto* const range = std::get_if<DurationRange>(&value)) out[&field] = range->max;
-      if (const auto* const duration = std::get_if<Duration>(&value)) out[&field] = *duration;
-    }
-    return out;
-  }
-  [[nodiscard]] bool is_as_fast(const Schedule& candidate) const {
-    return std::ranges::all_of(longest(candidate), [this](const auto& each) {
-      return each.second <= longest_.at(each.first);
-    });
-  }
-  [[nodiscard]] bool ends_as_much(const Schedule& candidate) const {
-    return std::ranges::includes(endless_, endless(candidate)) && dead(candidate) <= dead_;
-  }
-  // How many more steps leave somebody dead than start somebody. None, which is less than any
-  // number, if no step leaves anybody dead: then every restart may go.
-  static std::optional<std::ptrdiff_t> dead(const Schedule& schedule) {
-    std::ptrdiff_t kills = 0;
-    std::ptrdiff_t starts = 0;
-    for (const Step& step : schedule.timeline) {
-      const auto* const inject = std::get_if<action::Inject>(&step.action);
-      if (inject == nullptr) continue;
-      for (const Claim& claim : Faults::find(inject->fault)->claims) {
-        if (claim.hold == Hold::kills && !inject->lasts) ++kills;
-        if (claim.hold == Hold::renews) ++starts;
-      }
-    }
-    return kills == 0 ? std::nullopt : std::optional(kills - starts);
-  }
-  // Labels of faults that go on for ever.
-  static std::set<std::string> endless(const Schedule& schedule) {
-    std::set<std::string> ended;
-    for (const Step& step : schedule.timeline) {
-      const auto* const end = std::get_if<action::End>(&step.action);
-      if (end != nullptr) ended.insert(end->label);
-    }
-    std::set<std::string> out;
-    for (const Step& step : schedule.timeline) {
-      const auto* const inject = std::get_if<action::Inject>(&step.action);
-      if (inject == nullptr || !Faults::find(inject->fault)->ends) continue;
-      if (!inject->lasts && !ended.contains(step.label)) out.insert(step.label);
-    }
-    return out;
-  }
-
-  bool judged_last_ = false;
-  std::string undecided_;  // stays in `check`, where it may have a larger budget than by default
-  std::set<std::pair<std::string, std::string>> promised_;
-  bool needs_all_ = true;
-  std::set<std::string> endless_;
-  std::optional<std::ptrdiff_t> dead_;
-  std::map<const Field*, Duration> longest_;
-  Duration settle_{};
-  Duration settle_quiet_{};
-};
 
 // But for what happens in it.
 bool is_same_world(Schedule a, Schedule b) {
@@ -173,7 +54,9 @@ class Shrinker {
     recovery_ = recovery_time(schedule_, confirmed_->trial.began);
     events_max_ = confirmed_->trial.events * kEventsFactor + kEventsFree;
     if (options_.sound != nullptr && fails_soundly(schedule_)) options_.sound = nullptr;
-    if (runs_programs(schedule_)) {
+    if (has_rounds(schedule_)) {
+      shrink_rounds();
+    } else if (runs_programs(schedule_)) {
       shrink_frugally();
     } else if (from.faults > kFewFaults) {
       reduce_faults();
@@ -257,6 +140,35 @@ class Shrinker {
     remove(removals().front());
     is_frugal_ = false;
     if (!confirm()) schedule_ = confirmed_->schedule;
+  }
+
+  // Cuts the run after the violation, drops whole rounds, and then reduces faults and keys.
+  void shrink_rounds() {
+    const Trial trial = confirmed_->trial;
+    Schedule cut = without_unfired(schedule_, trial.began);
+    if (trial.first_violation)
+      cut = cut_after(cut, trial.began, *trial.first_violation).value_or(cut);
+    cut = without_idle_steps(cut).value_or(cut);
+    latest_ = trial;
+    is_frugal_ = true;
+    if (!guess(cut)) take_if_it_shows(cut);
+    remove(removal_of_rounds());
+    remove(removal_of_faults());
+    take_if_it_shows(without_idle_steps(schedule_));
+    guess(Schedule(schedule_));
+    remove(removals().front());
+    const auto is_workload = [](const Step& step) {
+      return std::holds_alternative<action::Workload>(step.action);
+    };
+    if (std::ranges::any_of(schedule_.timeline, is_workload) && !is_over()) focus();
+    is_frugal_ = false;
+    if (!confirm()) schedule_ = confirmed_->schedule;
+  }
+
+  bool guess(const Schedule& from) {
+    const std::vector<Schedule> all = guesses_of_rounds(from, latest_.keys[to_text(signature_)]);
+    return std::ranges::any_of(
+        all, [this](const Schedule& each) { return !is_over() && take_if_it_shows(each); });
   }
 
   // The seed decides what a power loss destroys, so a good guess may need another one.
@@ -452,9 +364,12 @@ class Shrinker {
   // nothing, and are not counted.
   std::optional<std::size_t> take_first(std::span<Schedule> candidates) {
     std::vector<bool> shows(candidates.size());
+    std::vector<Trial> trials(candidates.size());
     for (int attempt = 0; attempt < (is_inexact_ ? kInexactAttempts : 1); ++attempt) {
       for (std::size_t i = 0; i < candidates.size() && !shows[i]; ++i) {
-        if (!check_schedule(candidates[i]).empty() || !ground_.holds(candidates[i])) continue;
+        if (!check_schedule(candidates[i]).empty() || !ground_.holds(candidates[i]) ||
+            !keeps_protections(candidates[i], schedule_))
+          continue;
         workers_.submit(i, task_of_candidate(bounded(candidates[i])));
         if (attempt != 0) ++runs_;
       }
@@ -464,7 +379,7 @@ class Shrinker {
         if (options_.on_wait) options_.on_wait(schedule_, runs_);
         if (!answer) continue;
         const auto i = static_cast<std::size_t>(answer->task);
-        const Trial trial = trial_of(schedule_.seed, *answer);
+        const Trial& trial = trials.at(i) = trial_of(schedule_.seed, *answer);
         shows.at(i) = trial.shows(signature_) && !breaks_command(trial, confirmed_->trial) &&
                       recovery_time(candidates[i], trial.began) >= recovery_;
       }
@@ -474,6 +389,7 @@ class Shrinker {
       if (!shows[i] || !is_runnable(candidates[i], vocabulary_) || !is_fair(candidates[i]))
         continue;
       schedule_ = std::move(candidates[i]);
+      latest_ = std::move(trials[i]);
       if (options_.progress) options_.progress(schedule_, runs_);
       return i;
     }
@@ -528,6 +444,7 @@ class Shrinker {
 
   Schedule schedule_;
   std::optional<Confirmed> confirmed_;
+  Trial latest_;  // of the last candidate that was taken
   const Signature& signature_;
   Ground ground_;
   const Vocabulary& vocabulary_;

@@ -145,7 +145,7 @@ void answer_transaction(Call& call, const Ticket& ticket) {
 void answer(Call& call) {
   const std::string how = call.text(2);
   const std::optional<Ticket> ticket = parse_ticket(call.text(1));
-  if (ticket && ticket->micro_ops != 0 && how != "refused" && how != "ask") {
+  if (ticket && ticket->micro_ops != 0 && how != "refused" && how != "not-owner" && how != "ask") {
     return answer_transaction(call, *ticket);
   }
   std::optional<SystemAnswer> out;
@@ -154,6 +154,7 @@ void answer(Call& call) {
     out = {.result = ResultKind::value, .value = call.text(3)};
   if (how == "not-found") out = {.result = ResultKind::not_found};
   if (how == "refused") out = {.result = ResultKind::unavailable};
+  if (how == "not-owner") out = {.result = ResultKind::unavailable, .is_not_owner = true};
   if (how == "ask" && kNode(call.at(3))) out = {.instead = call.node(3)};
   call.is_valid = ticket && out;
   if (ticket && out) call.machine.answer(ticket->request, *out);
@@ -204,7 +205,7 @@ const std::vector<ActionSpec<Machine>>& action_specs(const Machine& /*host*/) {
        {kNode, kText, kAny},
        [](Call& call) { call.machine.send(call.node(1), call.text(2), dumped(call.at(3))); }},
       {"answer",
-       R"(["answer", TICKET, "ok"], "not-found", "refused", "value" and a text, or "ask" and a node)",
+       R"(["answer", TICKET, "ok"], "not-found", "refused", "not-owner", "value" and a text, or "ask" and a node)",
        {kText, kText, kAny}, &answer},
       {"claim", R"(["claim", "the leader of term 3", "node-2"])", {kText, kAny},
        [](Call& call) { call.machine.claim(call.text(1), call.text(2)); }},

@@ -105,6 +105,8 @@ void answer(rejoin_machine* calls, const rejoin_request* request, int result, re
       return of(calls).answer(asked, {.result = ResultKind::not_found});
     case REJOIN_REFUSED:
       return of(calls).answer(asked, {.result = ResultKind::unavailable});
+    case REJOIN_NOT_OWNER:
+      return of(calls).answer(asked, {.result = ResultKind::unavailable, .is_not_owner = true});
     case REJOIN_ASK:
       return of(calls).answer(asked, {.instead = NodeId(node)});
     default:

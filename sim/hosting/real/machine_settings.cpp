@@ -268,7 +268,8 @@ std::string templates_of(const SystemOptions& options,
   const Deployment& deployment = options.deployment;
   std::string out = text_param(options, "environment") + config_templates(options) +
                     deployment.driver + deployment.leader.command + deployment.leader.matches +
-                    deployment.leader.logged + deployment.leader.until;
+                    deployment.leader.logged + deployment.leader.until +
+                    options.sharding.leave.command + options.sharding.repaired.logged;
   for (const std::string_view each : commands) out += text_param(options, each);
   for (const auto& [name, command] : deployment.processes) out += command;
   for (const std::string& command : deployment.first_start) out += command;
@@ -278,7 +279,7 @@ std::string templates_of(const SystemOptions& options,
 }
 
 std::uint32_t client_machines_in(const Schedule& schedule) {
-  return system_with_driver(schedule.cluster) == nullptr ? 0 : schedule.cluster.clients;
+  return has_client_machines(schedule) ? schedule.cluster.clients : 0;
 }
 
 bool checks_assertions(const Schedule& schedule) {

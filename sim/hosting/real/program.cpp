@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "model/input_error.hpp"
+#include "model/roles.hpp"
 #include "model/system.hpp"
 #include "sim/hosting/real/clients/caller.hpp"
 #include "sim/hosting/real/clients/client_program.hpp"
@@ -18,6 +19,7 @@
 #include "sim/hosting/real/debug/packets.hpp"
 #include "sim/hosting/real/guest_node.hpp"
 #include "sim/hosting/real/network/tcp/tcp.hpp"
+#include "sim/hosting/real/supervisor/claim_watch.hpp"
 #include "sim/hosting/real/supervisor/config_files.hpp"
 #include "sim/hosting/real/supervisor/leader_watch.hpp"
 #include "sim/hosting/transactions.hpp"
@@ -32,12 +34,18 @@ const std::vector<std::string_view> kCommandParams = {"command", "first", "other
 
 // All that a node may start, so that the programs can be made visible to it.
 std::vector<std::string> commands_of(Machine& machine, const SystemOptions& options) {
-  std::vector<std::string> out = {text_param(options, "command"), text_param(options, "client"),
-                                  options.deployment.leader.command};
-  for (const auto& [name, command] : options.deployment.processes) out.push_back(command);
-  out.insert(out.end(), options.deployment.first_start.begin(),
-             options.deployment.first_start.end());
   const Schedule& schedule = *dynamic_cast<ClusterMember&>(machine).cluster().schedule;
+  const Deployment& deployment = options.deployment;
+  std::vector<std::string> out;
+  if (is_client_machine(machine.node())) {
+    out = {deployment.driver};
+    if (!runs_commands(schedule, ClientId(machine.node().value - kFirstClientAddress))) return out;
+  } else {
+    out = {text_param(options, "command"), text_param(options, "client"), deployment.leader.command,
+           options.sharding.leave.command};
+    for (const auto& [name, command] : deployment.processes) out.push_back(command);
+    out.insert(out.end(), deployment.first_start.begin(), deployment.first_start.end());
+  }
   std::vector<action::Inject> steps = schedule.cluster.setup;
   for (const Step& step : schedule.timeline) {
     if (const auto* const inject = std::get_if<action::Inject>(&step.action))
@@ -56,10 +64,14 @@ class ProgramNode final : public GuestNode {
   ProgramNode(Machine& machine, const SystemOptions& options)
       : GuestNode(machine, options, commands_of(machine, options)),
         tried_(text_param(options, "tried")),
-        requests_(ScenarioForms::of(options).value()),  // problem() has accepted them
+        requests_(
+            ScenarioForms::of(options, machine.node()).value()),  // problem() has accepted them
         caller_(machine, network(), [this] { return has_programs(); }),
-        supervisor_(*this, [this] { return readiness(); }),
-        leader_watch_(*this, supervisor_, caller_, requests_.leader.get()) {}
+        supervisor_(
+            *this, [this] { return readiness(); },
+            [this](const auto& errand) { send_leave(errand); }),
+        leader_watch_(*this, supervisor_, caller_, requests_.leader.get()),
+        claim_watch_(*this, [this](const auto& done) { probe_claim(done); }) {}
   ~ProgramNode() override { end_programs(); }
   ProgramNode(const ProgramNode&) = delete;
   ProgramNode& operator=(const ProgramNode&) = delete;
@@ -78,7 +90,7 @@ class ProgramNode final : public GuestNode {
 
  private:
   void launch() override {
-    supervisor_.launch([this](bool is_revival) { is_revival ? await_ready() : on_launched(); });
+    supervisor_.launch([this](bool is_revival) { is_revival ? on_revived() : on_launched(); });
   }
   void on_launched() {
     const std::string client = text_param(options(), "client");
@@ -95,15 +107,22 @@ class ProgramNode final : public GuestNode {
     }
     await_ready();
   }
+  void on_revived() {
+    if (!options().sharding.repaired.empty())
+      machine().log_coded({kProcessRevived, "rejoin: a process has restarted"});
+    await_ready();
+  }
   void await_ready() {
     has_listened_ = is_asking_ = is_ready_ = false;
     is_launched_ = true;
     launched_ = now();
     ask_ready();
+    if (options().sharding.repaired.is_ready || requests_.sharding.repaired) claim_watch_.start();
   }
   void forget_programs() override {
     client_.reset();
     supervisor_.forget();
+    claim_watch_.forget();
     is_launched_ = false;
     has_listened_ = is_asking_ = is_ready_ = false;
   }
@@ -116,7 +135,27 @@ class ProgramNode final : public GuestNode {
     using Stage = Operable::Stage;
     return is_ready_ ? Stage::ready : has_listened_ ? Stage::listening : Stage::starting;
   }
+  void probe_claim(const std::function<void(bool)>& done) {
+    const bool is_readiness = options().sharding.repaired.is_ready;
+    if (is_readiness && (is_ready() || !requests_.probe)) return done(is_ready());
+    caller_.probe(is_readiness ? *requests_.probe : *requests_.sharding.repaired, Intent::probe,
+                  [this, is_readiness, done](bool has_succeeded, std::string_view /*value*/) {
+                    is_ready_ = is_ready_ || (is_readiness && has_succeeded && has_programs());
+                    done(has_succeeded);
+                  });
+  }
+  void send_leave(const std::shared_ptr<Errand>& errand) {
+    caller_.probe(*requests_.sharding.leave, Intent::probe,
+                  [errand](bool has_succeeded, std::string_view why) {
+                    if (!has_succeeded) errand->failure = '`' + std::string(why) + '`';
+                    errand->is_over = true;
+                  });
+  }
   void ask(const SystemRequest& request) override {
+    const ShardingForms& sharding = requests_.sharding;
+    if (request.asks_for_owners)
+      return caller_.ask_for_owners(*sharding.owners, options().sharding.owners.output, request);
+    if (request.direct && sharding.own_copy) return caller_.ask(*sharding.own_copy, request);
     if (request.kind == OperationKind::transaction) {
       const std::vector<Invocation> invocations = requests_.functions.invocations_of(request);
       if (!invocations.empty()) return caller_.ask(invocations, request);
@@ -127,9 +166,7 @@ class ProgramNode final : public GuestNode {
       }
     }
     const auto form = requests_.forms.find(request.kind);
-    if (request.direct && requests_.direct_read) {
-      caller_.ask(*requests_.direct_read, request);
-    } else if (form != requests_.forms.end()) {
+    if (form != requests_.forms.end()) {
       caller_.ask(*form->second, request);
     } else if (client_) {
       client_->ask(request, [this, request](const SystemAnswer& answer) {
@@ -141,6 +178,7 @@ class ProgramNode final : public GuestNode {
   void hear(std::string_view line) override {
     leader_watch_.hear(line, writer_group_);
     compare_version(line);
+    claim_watch_.on_line();
   }
 
   // `Version: 2.9.10` is compared with the first line that names a version in these words.
@@ -169,13 +207,15 @@ class ProgramNode final : public GuestNode {
                                          std::to_string(requests_.ready_port) + "; open are " +
                                          network().tcp().open_ports());
     }
-    const auto decide = [this, request, is_decided = std::make_shared<bool>()] {
+    const auto why = std::make_shared<std::string>("`ready` has not been answered yet");
+    const auto decide = [this, request, why, is_decided = std::make_shared<bool>()] {
       if (std::exchange(*is_decided, true)) return;
-      is_ready_ ? ask(request) : caller_.refuse(request, "`ready` has not been answered yet");
+      is_ready_ ? ask(request) : caller_.refuse(request, *why);
     };
     after(kProbeWaitMax, decide);
     caller_.probe(*requests_.probe, Intent::probe,
-                  [this, decide](bool is_ready, std::string_view /*value*/) {
+                  [this, why, decide](bool is_ready, std::string_view failure) {
+                    *why = "`ready` failed: " + std::string(failure);
                     if (!has_programs()) return;
                     is_ready_ = is_ready_ || is_ready;
                     after(0ns, decide);
@@ -193,7 +233,8 @@ class ProgramNode final : public GuestNode {
     const std::uint16_t port = requests_.ready_port;
     has_listened_ = has_listened_ || port == 0 || is_open(port);
     if (requests_.probe) {
-      ask_for_ready();
+      // Otherwise the watch for the claim sends the same request.
+      if (!options().sharding.repaired.is_ready) ask_for_ready();
     } else {
       is_ready_ = port == 0 || is_open(port);
     }
@@ -227,6 +268,7 @@ class ProgramNode final : public GuestNode {
   Caller caller_;
   Supervisor supervisor_;
   LeaderWatch leader_watch_;
+  ClaimWatch claim_watch_;
   std::unique_ptr<ClientProgram> client_;
   int writer_group_ = 0;  // the process group that wrote the last output
   Nanoseconds launched_ = 0;
@@ -260,6 +302,7 @@ std::string problem_of_deployment(const SystemOptions& options) {
   if (deployment.first_start.empty()) {
     commands.insert(deployment.processes.begin(), deployment.processes.end());
     commands.emplace("leader", deployment.leader.command);
+    commands.emplace("leave", options.sharding.leave.command);
   } else {
     commands.emplace("first-start", deployment.first_start.front());
   }
@@ -399,7 +442,8 @@ std::vector<ParamSpec> params() {
      .problem = problem,
      .lacks = lacks,
      .make = [](Machine& machine, const SystemOptions& options) -> std::unique_ptr<Replica> {
-       if (is_client_machine(machine.node())) return make_driver_machine(machine, options);
+       if (is_client_machine(machine.node()))
+         return make_driver_machine(machine, options, commands_of(machine, options));
        return std::make_unique<ProgramNode>(machine, options);
      },
      .doubts = doubts,

@@ -1,96 +1,107 @@
 #include "sim/run/reads/replica_reader.hpp"
 
 #include <algorithm>
-#include "model/roles.hpp"
-#include "model/system.hpp"
-#include "sim/invariants/answers.hpp"
-#include "sim/invariants/evidence.hpp"
+#include <memory>
+#include <utility>
+
+#include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim {
 
-bool ReplicaReader::is_needed(const Schedule& schedule) {
-  if (!capabilities_of(schedule).is_checked_by_reads || !schedule.limits.promises) return false;
-  return std::ranges::any_of(schedule.check, [&schedule](const std::string& name) {
-    return Invariants::find(name)->traits.reads_replicas &&
-           std::ranges::count(schedule.expect.vacuous, name) == 0;
-  });
-}
+namespace {
 
-bool ReplicaReader::read_all(const Advance& advance) {
-  std::vector<Key> keys;
-  for (const auto& [key, history] : world_.keys()) keys.push_back(key);
-  const MonotonicTime deadline = kernel_.now() + schedule_.limits.settle;
-  for (Duration pause{}; !keys.empty();) {
-    const bool is_last = kernel_.now() + pause >= deadline;
-    if (!read_round(keys, pause, advance)) return false;
-    std::erase_if(keys, [this](const Key& key) { return is_settled(reads_.by_key[key], world_); });
-    if (is_last) break;
-    pause = std::clamp<Duration>(deadline - kernel_.now(), 0ns, std::max<Duration>(2 * pause, 1s));
-  }
-  if (!keys.empty()) reads_.waited = schedule_.limits.settle;
-  return true;
-}
+class ReplicaReader : public std::enable_shared_from_this<ReplicaReader> {
+ public:
+  ReplicaReader(Prober& prober, ConvergenceGoal goal, std::function<void(const ReplicaReads&)> done)
+      : prober_(prober),
+        goal_(std::move(goal)),
+        done_(std::move(done)),
+        keys_(keys_to_read(prober.world())),
+        began_(prober.now()),
+        deadline_(began_ + prober.schedule().limits.settle) {}
 
-bool ReplicaReader::read_round(const std::vector<Key>& keys, Duration pause,
-                               const Advance& advance) {
-  constexpr int kTimeoutsMax = 3;  // of one node
-  for (const Key& key : keys) reads_.by_key[key].clear();
-  const ClusterOptions& cluster = schedule_.cluster;
-  for (const NodeId node : nodes_that(cluster, &Role::holds_data)) {
-    const SystemOptions& system =
-        system_with_driver(cluster) != nullptr ? cluster.system : system_on(cluster, node);
-    if (!world_.node(node).up || !spec_of(system)->lacks(system, OperationKind::read).empty())
-      continue;
-    int timeouts = 0;
-    for (const Key& key : keys) {
-      if (timeouts < kTimeoutsMax) {
-        ended_.reset();
-        action::Operate read{};
-        read.kind = OperationKind::read;
-        read.keys = {key};
-        read.via = node;
-        read.direct = true;
-        read.every = std::exchange(pause, {});
-        timeline_.submit_extra("replica check", read);
-      }
-      while (!ended_) {
-        if (!advance()) return false;
-      }
-      Operation& read = reads_.by_key[key].emplace_back(*ended_);
-      read.key = key;
-      if (read.result == ResultKind::none) ++timeouts;
-      if (const auto answer = belied(read, world_)) read.observed = answer->observed;
+  void go_on() {
+    constexpr int kTimeoutsMax = 3;  // of one node, in the last pass
+    if (in_a_row_ == 0) {
+      is_last_pass_ = prober_.now() >= deadline_;
+      if (!is_last_pass_ && !goal_.may_begin()) return wait(50ms);
     }
-  }
-  return true;
-}
-
-bool ReplicaReader::takes(const Fact& fact) {
-  if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact))
-    ended_ = returned->operation;
-  if (const auto* const abandoned = std::get_if<fact::OperationAbandoned>(&fact))
-    ended_ = abandoned->operation;
-  return is_any<fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned>(fact);
-}
-
-void ReplicaReader::add_warnings(RunRecord& record) const {
-  if (!capabilities_of(schedule_).reads_own_copy && world_.copies_wanted() > 1) {
-    record.warn({"reads-may-be-forwarded",
-                 "the server may have forwarded the reads that checked its replicas; "
-                 "`cluster.system.direct-read` gives the request for a node's own copy"});
-  }
-  std::map<NodeId, std::uint64_t> refused;
-  for (const auto& [key, reads] : reads_.by_key) {
-    for (const Operation& read : reads) {
-      if (read.result == ResultKind::unavailable) ++refused[read.via];
+    if (in_a_row_ == keys_.size()) {
+      out_.census = prober_.census();
+      return done_(out_);
     }
+    std::vector<NodeId> asked;
+    CopyReads silent;
+    for (const NodeId node : prober_.replicas()) {
+      timeouts_[node] < kTimeoutsMax && !is_isolated(node)
+          ? asked.push_back(node)
+          : silent.push_back(prober_.unanswered(keys_[next_], node));
+    }
+    prober_.read_key(keys_[next_], asked, [self = shared_from_this(), silent](CopyReads reads) {
+      reads.insert(reads.end(), silent.begin(), silent.end());
+      self->on_read(reads);
+    });
   }
-  for (const auto& [node, count] : refused) {
-    record.warn({"replica-not-read",
-                 to_name(node) + " refused direct reads of " + count_text(count, "key") +
-                     " at the end, so those copies were not checked",
-                 {{"node", to_name(node)}}});
+
+ private:
+  // A node that a lasting fault hides from the clients serves nobody, so its copy is not judged.
+  [[nodiscard]] bool is_isolated(NodeId node) const {
+    Kernel& kernel = prober_.kernel();
+    const Address client = kernel.address_of(ClientId(1));
+    const Address host = kernel.address_of(node);
+    return kernel.network().is_cut(client, host) || kernel.network().is_cut(host, client);
   }
+
+  void on_read(const CopyReads& reads) {
+    const Key& key = keys_[next_];
+    out_.by_key[key] = reads;
+    if (!goal_.is_reached(state_of_key(key, reads, prober_.census(), prober_.world()))) {
+      if (!is_last_pass_) {
+        in_a_row_ = 0;
+        return wait(std::max<Duration>((prober_.now() - began_) / 5, 100ms));
+      }
+      out_.waited = deadline_ - began_;
+      for (const CopyRead& each : reads) {
+        if (!each.disowns && each.read.result == ResultKind::none) ++timeouts_[each.read.via];
+      }
+    }
+    ++in_a_row_;
+    next_ = (next_ + 1) % keys_.size();
+    go_on();
+  }
+
+  void wait(Duration time) {
+    prober_.after(std::clamp<Duration>(deadline_ - prober_.now(), 0ns, time),
+                  [self = shared_from_this()] { self->go_on(); });
+  }
+
+  Prober& prober_;
+  const ConvergenceGoal goal_;
+  const std::function<void(const ReplicaReads&)> done_;
+  const std::vector<Key> keys_;
+  const MonotonicTime began_;
+  const MonotonicTime deadline_;
+  ReplicaReads out_;
+  std::size_t next_ = 0;
+  std::size_t in_a_row_ = 0;
+  bool is_last_pass_ = false;
+  std::map<NodeId, int> timeouts_;
+};
+
+}  // namespace
+
+void read_replicas(Prober& prober, const ConvergenceGoal& goal,
+                   const std::function<void(const ReplicaReads&)>& done) {
+  prober.after(0ns,
+               [reader = std::make_shared<ReplicaReader>(prober, goal, done)] { reader->go_on(); });
+}
+
+std::vector<Key> keys_to_read(const World& world) {
+  std::vector<Key> out;
+  for (const auto& [key, history] : world.keys()) {
+    if (history.writes.front().kind <= OperationKind::remove) out.push_back(key);
+  }
+  return out;
 }
 
 }  // namespace rejoin::sim

@@ -4,6 +4,7 @@
 
 #include "model/message.hpp"
 #include "protocols/client/messages.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
 
@@ -17,7 +18,10 @@ constexpr TimerId kHandOver(static_cast<std::uint64_t>(Channel::client) << 56U);
 DrivenClient::DrivenClient(Env& machine, Observer& observer, ClientId self,
                            const ClientOptions& options, const std::vector<NodeAddress>& targets,
                            OwnReplicaOptions driver)
-    : machine_(machine), observer_(observer), client_(*this, *this, self, options, targets) {
+    : machine_(machine),
+      observer_(observer),
+      has_driver_(!driver.system.deployment.driver.empty()),
+      client_(*this, *this, self, options, targets) {
   driver.answer = [this](const ClientReply& reply) {
     hand_over(
         [this, frame = encode_message(reply)] { client_.on_message(machine_.self(), frame); });
@@ -28,6 +32,17 @@ DrivenClient::DrivenClient(Env& machine, Observer& observer, ClientId self,
 void DrivenClient::start() {
   driver_->start();
   client_.start();
+}
+
+void DrivenClient::on_message(Address from, ByteView frame) {
+  if (has_driver_) return driver_->on_message(from, frame);
+  const std::optional<Frame> decoded = decode_frame(frame);
+  decoded && decoded->kind == kOwnMessage ? driver_->on_message(from, frame)
+                                          : client_.on_message(from, frame);
+}
+
+void DrivenClient::on_refused(Address by, MessageKind kind) {
+  has_driver_ || kind == kOwnMessage ? driver_->on_refused(by, kind) : client_.on_refused(by, kind);
 }
 
 void DrivenClient::hand_over(std::function<void()> call) {
@@ -48,7 +63,8 @@ void DrivenClient::on_fact(const FactSource& source, const Fact& fact) {
   observer_.on_fact(source, fact);
 }
 
-void DrivenClient::send(Address to, Transport /*transport*/, ByteView frame, const Tag& tag) {
+void DrivenClient::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
+  if (!has_driver_) return machine_.send(to, transport, frame, tag);
   if (tag.kind != ClientRequest::kind) return;  // nodes do not move, so none has to be located
   const ClientRequest message = decode<ClientRequest>(decode_frame(frame).value().body).value();
   SystemRequest request = system_request_of(message);

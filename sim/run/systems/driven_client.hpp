@@ -1,5 +1,6 @@
 // A client on a machine of its own, whose requests go to a driver program on that machine. Only the
-// driver's packets cross the network.
+// driver's packets cross the network. Without a driver, the machine only runs commands, and the
+// client sends its requests like any other.
 #pragma once
 
 #include <deque>
@@ -20,10 +21,10 @@ class DrivenClient final : public Process, private Env, private Observer {
   [[nodiscard]] Client& client() { return client_; }
 
   void start() override;
-  void on_message(Address from, ByteView frame) override { driver_->on_message(from, frame); }
+  void on_message(Address from, ByteView frame) override;
   void on_timer(TimerId timer) override;
   void on_io(const IoDone& done) override { driver_->on_io(done); }
-  void on_refused(Address by, MessageKind kind) override { driver_->on_refused(by, kind); }
+  void on_refused(Address by, MessageKind kind) override;
 
  private:
   // Neither the client nor the driver may be called while it runs.
@@ -50,6 +51,7 @@ class DrivenClient final : public Process, private Env, private Observer {
 
   Env& machine_;
   Observer& observer_;
+  const bool has_driver_;
   NodeId via_;  // of the open operation
   std::deque<std::function<void()>> handed_over_;
   Client client_;

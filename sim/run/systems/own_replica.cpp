@@ -104,6 +104,13 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     for (const NodeAddress& each : options_.nodes) nodes_.push_back(each.node);
     const SystemSpec* const spec = spec_of(options_.system);
     CHECK_THAT(spec != nullptr);
+    // The operating system of a program has to know all machines.
+    if (const std::vector<NodeId>& peers = options_.system.peers;
+        !peers.empty() && !spec->is_program) {
+      std::erase_if(nodes_, [&](NodeId node) {
+        return node != options_.self && std::ranges::count(peers, node) == 0;
+      });
+    }
     is_outside_ = spec->is_outside;
     refusal_ = spec->is_program ? rejoin::Refusal::wanted : rejoin::Refusal::silent;
     const Outside outside(is_outside_ ? options_.dispatching : nullptr);
@@ -128,6 +135,11 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     if (!frame || !take(from, *frame)) publish(fact::MessageRejected{describe_frame(bytes)});
   }
   void on_timer(TimerId timer) override {
+    if (timer == Inspections::kSignal && is_inspected()) {
+      for (const SystemRequest& each : std::exchange(cluster().inspections.waiting[node()], {}))
+        ask(each);
+      return;
+    }
     tell([timer] { return "timer " + std::to_string(timer.value); },
          [timer](Replica& replica) { replica.on_timer(timer.value); });
   }
@@ -207,6 +219,10 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
            "it told " + to_name(request.id.client) + " to ask node " +
                std::to_string(answer.instead.value) + ", and there is none",
            {{"client", to_name(request.id.client)}, {"to", std::to_string(answer.instead.value)}}});
+    }
+    if (request.id.n >= Inspections::kFirstNumber) {
+      if (is_inspected()) cluster().inspections.on_answer(request.id.n, answer);
+      return;
     }
     if (!answer.redirect.empty()) {
       (*options_.redirects)[{request.id, request.attempt + 1, answer.instead}] = answer.redirect;
@@ -337,14 +353,13 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     observer_.on_fact(source, Fact(std::move(fact)));
   }
 
-  [[nodiscard]] bool has_drivers() const {
-    const ClusterSlot* const cluster = options_.cluster;
-    return cluster != nullptr && system_with_driver(cluster->schedule->cluster) != nullptr;
+  [[nodiscard]] bool is_inspected() const {
+    return options_.cluster != nullptr && options_.cluster->inspections.on_answer;
   }
 
   [[nodiscard]] Address address_of(NodeId node) const {
     if (node == kServices && has_services_) return Address(kServices.value);
-    if (is_client_machine(node) && has_drivers()) return Address(node.value);
+    if (is_client_machine(node) && options_.has_client_machines) return Address(node.value);
     const auto at = std::ranges::find(options_.nodes, node, &NodeAddress::node);
     return at == options_.nodes.end() ? Address{} : at->address;
   }
@@ -363,7 +378,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   bool take(Address from, const Frame& frame) {
     if (frame.kind == SystemMessage::kind) {
       const auto message = decode<SystemMessage>(frame.body);
-      if (!message || (is_client(from) && !has_drivers())) return false;
+      if (!message || (is_client(from) && !options_.has_client_machines)) return false;
       tell(
           [&message] {
             return "the message `" + message->name + "` from " + to_name(message->from);

@@ -37,6 +37,7 @@ struct OwnReplicaOptions {
   ClusterSlot* cluster = nullptr;  // likewise; it outlives the process
   // On the machine of a client: takes the answers, in place of the network.
   std::function<void(const ClientReply&)> answer{};
+  bool has_client_machines = false;
 };
 
 class OwnProcess : public Process {

@@ -11,6 +11,7 @@
 #include "protocols/client/client.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/run/reads/inspection_problems.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/driven_client.hpp"
 #include "sim/run/systems/own_replica.hpp"
@@ -40,12 +41,6 @@ constexpr std::array<std::string_view, 4> kOfSeveralValues = {
 bool has_param_value(const Params& params, std::string_view name, const ParamValue& value) {
   const auto given = params.all().find(name);
   return given != params.all().end() && given->second == value;
-}
-
-bool is_of_builtin(const Selector& selector) {
-  using Kind = Selector::Kind;
-  return selector.kind == Kind::owner || selector.kind == Kind::owners ||
-         selector.kind == Kind::primary || selector.kind == Kind::follower_of;
 }
 
 // Whether a step could ever be told of it.
@@ -94,13 +89,14 @@ class OwnSystem final : public System {
     const bool is_checked = checks_determinism(schedule_.seed) && !spec_->is_program;
     const auto redirects = std::make_shared<Redirects>();
     for (const NodeAddress& each : nodes_of(schedule_)) {
-      OwnReplicaOptions options{.system = system_on(schedule_.cluster, each.node),
+      OwnReplicaOptions options{.system = with_peers(system_on(schedule_.cluster, each.node)),
                                 .self = each.node,
                                 .nodes = nodes_of(schedule_),
                                 .is_checked = is_checked,
                                 .dispatching = dispatching,
                                 .redirects = redirects,
-                                .cluster = &cluster_};
+                                .cluster = &cluster_,
+                                .has_client_machines = has_client_machines(schedule_)};
       kernel.add_host({.address = each.address,
                        .name = to_name(each.node),
                        .node = each.node,
@@ -115,13 +111,14 @@ class OwnSystem final : public System {
   }
 
   void equip_client(HostSpec& host, bool* dispatching) const override {
-    if (system_with_driver(schedule_.cluster) == nullptr) return;
-    const OwnReplicaOptions driver{.system = options_,
+    if (!has_client_machines(schedule_)) return;
+    const OwnReplicaOptions driver{.system = with_peers(options_),
                                    .self = client_machine(host.client),
                                    .nodes = nodes_of(schedule_),
                                    .life = 1,
                                    .dispatching = dispatching,
-                                   .cluster = &cluster_};
+                                   .cluster = &cluster_,
+                                   .has_client_machines = true};
     host.diskless = false;
     host.make = [this, driver, client = host.client](Env& env, Observer& observer,
                                                      const Installed& /*none*/) {
@@ -188,10 +185,10 @@ class OwnSystem final : public System {
           "`network.mtu` is below 1500B, so full TCP segments of programs are dropped");
     }
     const ClusterOptions& cluster = schedule_.cluster;
-    if (spec_->name == kProgramSystem && !has_setup_phase(cluster) &&
+    if (spec_->name == kProgramSystem && !has_setup_phase(cluster) && !hides_spares(cluster) &&
         !is_initial_member(cluster, NodeId(cluster.nodes))) {
       out.emplace_back(
-          "clients and {peers} include nodes that have not joined; `initial-members` of a role "
+          "clients and {peers} include nodes that have not joined; `cluster.hide-spares: true` "
           "leaves them out");
     }
     const bool hides_leader = spec_->is_program && !has_leader_probe(schedule_.cluster);
@@ -242,6 +239,7 @@ class OwnSystem final : public System {
                    " does not declare that it detects duplicate requests",
                "remove `tries`, or set `retries: true` if the system does");
     }
+    if (out.empty()) out = inspection_problems(schedule_);
     return out;
   }
 
@@ -251,6 +249,7 @@ class OwnSystem final : public System {
       out.push_back({.where = step.where, .what = std::move(what), .allowed = std::move(allowed)});
     };
     if (spec_ == nullptr) return out;
+    out = inspection_problems(schedule_, step);
     const auto* const when = std::get_if<trigger::When>(&step.trigger);
     const bool awaits_upgrade = when != nullptr && when->what == trigger::When::What::upgraded &&
                                 spec_->name == kProgramSystem;
@@ -261,17 +260,12 @@ class OwnSystem final : public System {
     }
     if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
       const FaultSpec* const fault = Faults::find(inject->fault);
-      // No preset draws `join` here, but any system can have a node that starts later.
-      if (fault != nullptr && fault->of_builtin_node && !fault->traits.adds_member) {
+      // No preset draws `join` or `leave` here, but nodes of any system can come and go.
+      if (fault != nullptr && fault->of_builtin_node && !fault->traits.adds_member &&
+          !fault->traits.drains) {
         const bool has_counterpart = fault->traits.is_rolling && spec_->name == kProgramSystem;
         complain(inject->fault + " is for the built-in node",
                  has_counterpart ? "upgrade-program" : "another fault");
-      }
-      for (const auto& [name, value] : inject->params.all()) {
-        const auto* const whom = std::get_if<Selectors>(&value);
-        if (whom == nullptr || std::none_of(whom->begin(), whom->end(), is_of_builtin)) continue;
-        complain("only the built-in node has owners and primaries",
-                 "nodes, random, leader, node-1, or other names of hosts");
       }
       if (has_param_value(inject->params, "wipe", std::string("consensus")) ||
           has_param_value(inject->params, "wipe", std::string("data"))) {
@@ -309,6 +303,13 @@ class OwnSystem final : public System {
   }
 
  private:
+  [[nodiscard]] SystemOptions with_peers(SystemOptions system) const {
+    const ClusterOptions& cluster = schedule_.cluster;
+    for (std::uint32_t n = 1; hides_spares(cluster) && n <= cluster.founders; ++n)
+      system.peers.emplace_back(n);
+    return system;
+  }
+
   void add_services(Kernel& kernel, bool* dispatching) const {
     OwnReplicaOptions options{.system = options_,
                               .self = kServices,

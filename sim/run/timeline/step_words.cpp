@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "model/roles.hpp"
 #include "model/text/excerpt.hpp"
 #include "model/text/listing.hpp"
 #include "sim/faults/fault.hpp"
@@ -115,6 +116,7 @@ std::string words_of(const Step& step) {
   }
   if (const auto* end = std::get_if<action::End>(&step.action)) return "end of " + end->label;
   const auto* operate = std::get_if<action::Operate>(&step.action);
+  if (awaits_replicas(step)) return "wait until the replicas agree";
   if (operate == nullptr) return says(step.trigger);
   std::string out;
   switch (operate->kind) {

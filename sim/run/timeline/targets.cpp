@@ -117,7 +117,9 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
       return draw_from(nodes, selector.count, "random", moment);
     case Who::owner:
     case Who::owners:
-      nodes = owners(moment.world, selector.argument);
+      nodes = moment.owners != nullptr && moment.owners->contains(selector.argument)
+                  ? moment.owners->at(selector.argument)
+                  : owners(moment.world, selector.argument);
       if (selector.kind == Who::owner && !nodes.empty()) nodes.resize(1);
       return nodes;
     case Who::follower_of:
@@ -287,6 +289,39 @@ bool withhold_unless_tolerated(Targets& targets, const Moment& moment) {
   return true;
 }
 
+void spare_from_nemesis(const FaultSpec& fault, const Moment& moment, Targets& targets) {
+  const auto is_spared = [&](Address host) {
+    if (is_client(host))
+      return fault.traits.command.empty() &&
+             runs_commands(moment.schedule, ClientId(host.value - kFirstClientAddress));
+    return fault.traits.starts && hides_spares(moment.schedule.cluster) &&
+           moment.kernel.is_spare(host);
+  };
+  for (auto& [name, hosts] : targets.hosts) std::erase_if(hosts, is_spared);
+  for (auto& [name, sets] : targets.sets) {
+    for (std::vector<Address>& set : sets) std::erase_if(set, is_spared);
+  }
+}
+
+Selectors selectors_in(const Params& params, bool with_sets) {
+  Selectors out;
+  const auto add = [&out](const Selectors& set) { out.insert(out.end(), set.begin(), set.end()); };
+  for (const auto& [name, value] : params.all()) {
+    if (const auto* const set = std::get_if<Selectors>(&value)) add(*set);
+    const auto* const sets = std::get_if<std::vector<Selectors>>(&value);
+    if (sets != nullptr && with_sets) std::ranges::for_each(*sets, add);
+  }
+  return out;
+}
+
+std::vector<Key> keys_of_owners(const Selectors& selectors) {
+  std::vector<Key> out;
+  for (const Selector& each : selectors) {
+    if (each.kind == Who::owner || each.kind == Who::owners) out.push_back(each.argument);
+  }
+  return out;
+}
+
 void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInjected& out) {
   const auto has = [&targets](std::string_view param) { return targets.hosts.contains(param); };
   const auto nodes_among = [&](const std::vector<Address>& hosts) {
@@ -337,13 +372,7 @@ const Step* first_step_at_leader(const Schedule& schedule) {
     if (operate != nullptr && is_via_role(operate->via)) return &step;
     if (workload != nullptr && is_via_role(workload->via)) return &step;
     const auto* const inject = std::get_if<action::Inject>(&step.action);
-    if (inject == nullptr) continue;
-    for (const auto& [name, value] : inject->params.all()) {
-      const auto* const set = std::get_if<Selectors>(&value);
-      const auto* const sets = std::get_if<std::vector<Selectors>>(&value);
-      if (set != nullptr && has_leader(*set)) return &step;
-      if (sets != nullptr && std::ranges::any_of(*sets, has_leader)) return &step;
-    }
+    if (inject != nullptr && has_leader(selectors_in(inject->params, true))) return &step;
   }
   return nullptr;
 }

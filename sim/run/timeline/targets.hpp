@@ -30,6 +30,7 @@ struct Moment {
   std::string_view label;   // of the step
   bool of_network = false;  // the fault is
   bool of_joined = false;   // a role is without the nodes that have yet to `join`
+  const std::map<Key, std::vector<NodeId>>* owners = nullptr;  // as an external system lists them
 };
 
 // What FaultSite is given, and how to say it.
@@ -46,6 +47,13 @@ struct Targets {
 // Empties the targets if the voters cannot spare the log of one of them, and returns whether it
 // did.
 bool withhold_unless_tolerated(Targets& targets, const Moment& moment);
+// A nemesis starts no node that has not joined or has left, and spares the clients that run
+// commands.
+void spare_from_nemesis(const FaultSpec& fault, const Moment& moment, Targets& targets);
+// Those of all parameters of type hosts, and if `with_sets` of type host_sets.
+[[nodiscard]] Selectors selectors_in(const Params& params, bool with_sets);
+// The arguments of `owner` and `owners`.
+[[nodiscard]] std::vector<Key> keys_of_owners(const Selectors& selectors);
 // Sets `nodes` and `peers`. A fault with other parameters than a target, or the two ends of links,
 // may impair every node.
 void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInjected& out);

@@ -88,11 +88,12 @@ void Timeline::reach(std::size_t step) {
   }
 }
 
-// An operator's step usually causes the awaited line before it completes.
+// An operator's step usually causes the awaited line or exit before it completes.
 void Timeline::listen_early(std::size_t step) {
   if (step == steps_.size() || steps_[step].phase != Phase::unreached) return;
   const auto* const when = std::get_if<trigger::When>(&schedule_.timeline[step].trigger);
-  if (when == nullptr || when->what != trigger::When::What::logged) return;
+  using What = trigger::When::What;
+  if (when == nullptr || (when->what != What::logged && when->what != What::halted)) return;
   steps_[step].is_listening = true;
   steps_[step].wait = events_.begin(*when, schedule_.timeline[step].label);
   watching_.insert(std::ranges::upper_bound(watching_, step), step);
@@ -148,14 +149,14 @@ void Timeline::on_control(std::uint64_t id) {
     acting_ = step;
     return planned.run();
   }
-  if (steps_[step].phase != Phase::scheduled || has_given_up_) return;
+  if (steps_[step].phase != Phase::scheduled || has_given_up_ || postpones(step)) return;
   if (const auto* quiet = std::get_if<trigger::Quiet>(&schedule_.timeline[step].trigger)) {
     const MonotonicTime since = std::max(steps_[step].reached, world_.last_change());
     if (world_.open_operations() != 0 || kernel_.now() < since + quiet->length) {
       return check_quiet(step, quiet->length);
     }
   }
-  if (steps_[step].has_yielded || !must_yield(step)) return fire(step);
+  if (steps_[step].has_yielded || !must_yield(step)) return prepare(step);
   steps_[step].has_yielded = true;
   kernel_.control_last(id, static_cast<std::uint32_t>(step));
 }
@@ -205,6 +206,8 @@ void Timeline::fire(std::size_t step) {
     operate(step, *operate_action);
   } else if (const auto* workload = std::get_if<action::Workload>(&what.action)) {
     begin_load(step, *workload);
+  } else if (awaits_replicas(what)) {
+    stand_still(step);
   } else {
     complete(step);
   }
@@ -214,10 +217,15 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   const FaultSpec* const fault = Faults::find(inject.fault);
   CHECK_THAT(fault != nullptr);
   const std::string& label = schedule_.timeline[step].label;
-  const Moment moment{.schedule = schedule_, .kernel = kernel_, .world = world_, .label = label};
+  const Moment moment = moment_of(step);
   Targets targets = find_targets(*fault, inject.params, moment);
   std::string says = fault->says(targets.said);
-  if (inject.if_tolerated && withhold_unless_tolerated(targets, moment)) {
+  if (inject.may_miss && inspector_ != nullptr) spare_from_nemesis(*fault, moment, targets);
+  if (!steps_[step].withheld.empty()) {
+    for (auto& [name, hosts] : targets.hosts) hosts.clear();
+    for (auto& [name, sets] : targets.sets) sets.assign(sets.size(), {});
+    says = "withheld, because " + steps_[step].withheld + ": " + says;
+  } else if (inject.if_tolerated && withhold_unless_tolerated(targets, moment)) {
     says = "withheld, to keep a majority of the voters: " + says;
   }
   fact::FaultInjected injected{.fault = inject.fault,
@@ -236,7 +244,8 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
                  .sets = std::move(targets.sets),
                  .label = label,
                  .resolve = [moment](const Selectors& who) { return resolve(who, moment); },
-                 .lasts = inject.lasts};
+                 .lasts = inject.lasts,
+                 .schedule = &schedule_};
   acting_ = step;
   State& state = steps_[step];
   state.injection = fault->inject(site);
@@ -325,12 +334,18 @@ Duration Timeline::time_to_next_step() const {
   return out;
 }
 
-// For compatibility, the clients of a cluster without roles or setup ask every node.
+// For compatibility, the clients of a cluster without roles or setup also ask nodes that have not
+// joined.
 std::vector<NodeId> Timeline::absent_nodes() const {
   const ClusterOptions& cluster = schedule_.cluster;
-  if (cluster.roles.empty() && (cluster.founders == 0 || !has_setup_phase(cluster))) return {};
+  const bool asks_all = cluster.roles.empty() && !hides_spares(cluster) &&
+                        (cluster.founders == 0 || !has_setup_phase(cluster));
+  if (asks_all && inspector_ == nullptr) return {};
   std::vector<NodeId> out = nodes_that(cluster, &Role::serves);
-  std::erase_if(out, [this](NodeId node) { return !kernel_.is_spare(kernel_.address_of(node)); });
+  std::erase_if(out, [&](NodeId node) {
+    return !kernel_.is_spare(kernel_.address_of(node)) ||
+           (asks_all && world_.node(node).starts == 0);
+  });
   return out;
 }
 
@@ -451,7 +466,7 @@ void Timeline::count_down(std::size_t step) {
 
 void Timeline::watch(MonotonicTime at, const FactSource& source, const Fact& fact) {
   events_.absorb(source, fact);
-  if (is_any<fact::Logged, fact::ProcessHalted, fact::ClusterFounded>(fact)) {
+  if (is_any<fact::Logged, fact::ProcessStarted, fact::ProcessHalted, fact::ClusterFounded>(fact)) {
     for (const Watcher& watcher : watchers_) watcher(source, fact);
   }
   for (auto step = watching_.begin(); step != watching_.end();) {
@@ -517,7 +532,7 @@ bool Timeline::has_due_order() const {
 }
 
 bool Timeline::stuck(MonotonicTime now, Duration patience) const {
-  if (operations_open_ != 0 || awaited_ != 0) return false;
+  if (operations_open_ != 0 || awaited_ != 0 || standing_ != 0) return false;
   bool late = false;
   for (std::size_t s = 0; s < steps_.size(); ++s) {
     const bool quiet = std::holds_alternative<trigger::Quiet>(schedule_.timeline[s].trigger);

@@ -19,6 +19,8 @@
 //    for it, too, while it waits: then it has missed.
 // 5. A step sees all that the timeline does at its instant before it: the earlier steps, the ends
 //    of faults, and the processes that those start.
+// 6. While a step waits for the replicas, the clock of the `at` steps stands still. If the replicas
+//    then violate an invariant, the timeline ends there.
 #pragma once
 
 #include <cstdint>
@@ -37,15 +39,20 @@
 #include "sim/run/observers/observer.hpp"
 #include "sim/run/timeline/events.hpp"
 #include "sim/run/timeline/spot_reader.hpp"
+#include "sim/run/timeline/targets.hpp"
 #include "sim/run/timeline/workload.hpp"
 
 namespace rejoin::sim {
+
+class Inspector;  // sim/run/reads/inspector.hpp
 
 class Timeline final : public Agenda {
  public:
   Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
            const Observers& observers);
 
+  // Every external system has one.
+  void set_inspector(Inspector& inspector) { inspector_ = &inspector; }
   // Reaches the first step. `at` counts from the end of the setup.
   void begin(Duration setup_time = {});
   void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
@@ -63,6 +70,12 @@ class Timeline final : public Agenda {
   void hold_step() override { steps_[acting_].is_held = true; }
   void release_step(const std::string& unmet) override;
   [[nodiscard]] Duration time_to_next_step() const override;
+  [[nodiscard]] bool awaits_end_of_fault() const override;
+  // Whether a step waits for the node to halt.
+  [[nodiscard]] bool awaits_exit(NodeId node) const;
+  [[nodiscard]] bool has_diverged() const { return has_diverged_; }  // invariant 6
+  // Adds the times in which it stood still, and the reasons why faults were withheld.
+  void add_to(RunRecord& record) const;
   // The expectations of operator steps that were missed.
   [[nodiscard]] const std::vector<Diagnosis>& unmet() const { return unmet_; }
   [[nodiscard]] bool is_unmet(std::size_t step) const { return steps_[step].is_unmet; }
@@ -119,6 +132,8 @@ class Timeline final : public Agenda {
     bool is_listening = false;  // for `logged`, since before it was reached
     bool has_heard = false;
     bool is_unmet = false;
+    bool is_parked = false;  // It was due during a standstill.
+    std::string withheld{};  // FaultRecord::withheld
     // What its fault does later. The n-th is the control event step + (n + 1) * steps. Those that
     // have run are dropped from the front, because a workload has one for each operation.
     std::deque<Act> acts{};
@@ -135,6 +150,16 @@ class Timeline final : public Agenda {
   void check_quiet(std::size_t step, Duration length);
   [[nodiscard]] bool must_yield(std::size_t step) const;
   void fire(std::size_t step);
+  // ---- inspected_steps.cpp ----
+  [[nodiscard]] bool postpones(std::size_t step);
+  void prepare(std::size_t step);
+  void guard(std::size_t step);
+  void stand_still(std::size_t step);
+  void await_replicas(std::size_t step);
+  void go_on_after(std::size_t step);
+  [[nodiscard]] bool is_idle() const;
+  [[nodiscard]] Moment moment_of(std::size_t step) const;
+
   void operate(std::size_t step, const action::Operate& operate);
   void begin_load(std::size_t step, const action::Workload& workload);
   void plan_next(std::size_t step, ClientId client, MonotonicTime ended);
@@ -165,7 +190,11 @@ class Timeline final : public Agenda {
   std::vector<std::size_t> watching_;  // steps that wait for a fact, or did at the last; ascending
   std::vector<Watcher> watchers_;
   std::map<std::string, std::size_t> by_label_;
-  Duration setup_time_{};
+  Duration setup_time_{};  // and all standstills so far
+  Inspector* inspector_ = nullptr;
+  std::size_t standing_ = 0;  // steps that wait for the replicas
+  std::vector<std::pair<MonotonicTime, MonotonicTime>> standstills_;
+  bool has_diverged_ = false;
   std::size_t acting_ = 0;  // whose fault strikes or acts now
   // Ends of durations and acts of faults that do not end, to come: the timeline waits for them.
   // What a fault that ends does again and again while it lasts is not waited for.

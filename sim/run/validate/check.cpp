@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/roles.hpp"
 #include "model/text/listing.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -71,7 +72,7 @@ class Checker {
 
   [[nodiscard]] bool is_shown(const InvariantSpec& spec) const {
     const FactSet publishes = system_->publishes();
-    if (publishes == ~FactSet{0}) return true;
+    if (publishes == ~FactSet{0} || spec.traits.reads_claims) return true;
     const auto given = schedule_.check_params.find(std::string(spec.name));
     const Params params =
         given == schedule_.check_params.end() ? default_params(spec.params) : given->second;
@@ -106,6 +107,8 @@ class Checker {
   void check_step(std::size_t s) {
     const Step& step = schedule_.timeline[s];
     for (Complaint& each : system_->complaints(step)) out_.push_back(std::move(each));
+    if (awaits_replicas(step) && capabilities_of(schedule_).reports_internals)
+      complain(step, "`wait: converged` is for external systems", "use `when: { quiet: 5s }`");
     if (const auto* when = std::get_if<trigger::When>(&step.trigger)) check_when(step, *when);
     if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
       check_fault(step, *inject);
@@ -167,7 +170,8 @@ class Checker {
       complain(step, inject.fault + " needs a disk, and clients have none",
                "name nodes, or use `nodes` for all of them");
     }
-    if (fault->of_nodes && names_client(*fault, inject.params)) {
+    const bool only_runs_command = !fault->traits.command.empty() && !fault->traits.is_rolling;
+    if (fault->of_nodes && !only_runs_command && names_client(*fault, inject.params)) {
       complain(step,
                inject.fault +
                    " applies only to nodes, because a stopped client would forget its operations",

@@ -30,12 +30,6 @@ Tree texts_by_name(const Deployment& deployment) {
   return out;
 }
 
-// `GET :8008/primary` or `redis :6379 ROLE`
-bool is_request(std::string_view text) {
-  const std::size_t space = text.find(' ');
-  return space != std::string_view::npos && text.substr(space).starts_with(" :");
-}
-
 }  // namespace
 }  // namespace deployment_keys
 
@@ -169,7 +163,7 @@ void ScheduleReader::read_mounts(const Tree& value, Deployment& out) {
 void ScheduleReader::read_leader(const Tree& value, Deployment& deployment) {
   LeaderProbe& out = deployment.leader;
   if (value.is_scalar()) {
-    if (deployment_keys::is_request(value.text)) {
+    if (is_request(value.text)) {
       out.request = value.text;
     } else {
       out.command = read_command(value, "leader");

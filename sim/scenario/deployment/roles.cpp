@@ -86,10 +86,19 @@ const Form<Role> ScheduleReader::kRole = {
 
 void ScheduleReader::read_systems(const Tree& cluster) {
   const Tree* const system = cluster.find("system");
+  if ((system != nullptr || cluster.find("roles") != nullptr) &&
+      cluster.find("replication") != nullptr) {
+    schedule_.cluster.copies =
+        std::exchange(schedule_.node.partitioning.replication, PartitioningOptions().replication);
+  }
   if (const Tree* const roles = cluster.find("roles")) {
     read_roles(cluster, *roles);
   } else if (system != nullptr) {
     read_system(*system);
+  }
+  if (schedule_.cluster.hides_spares && system == nullptr && cluster.find("roles") == nullptr) {
+    problems_.add(mark_of(cluster, "hide-spares", cluster.mark),
+                  "`hide-spares` applies only to external systems", "remove it");
   }
   if (const Tree* const setup = cluster.find("setup")) read_setup(*setup);
 }
@@ -225,12 +234,15 @@ void ScheduleReader::read_setup(const Tree& list) {
 
 void add_deployments(const Schedule& schedule, Tree& file, const Vocabulary* vocabulary) {
   const ClusterOptions& options = schedule.cluster;
-  if (options.roles.empty() && !has_setup_phase(options)) return;
+  if (options.copies != 0) file.find("cluster")->set("replication", member_tree(options.copies));
+  if (options.roles.empty() && !has_setup_phase(options) && options.system.sharding == Sharding{})
+    return;
   if (file.find("cluster") == nullptr) file.set("cluster", make_map({}));
   Tree& cluster = *file.find("cluster");
   const auto with_system = [vocabulary](const SystemOptions& system, Tree out) {
     const Tree named = system_tree(system, vocabulary);
     out.set(system.name, named.is_scalar() ? make_map({}) : named.entries.front().value);
+    out = write_form(ScheduleReader::kSharding, system.sharding, std::move(out));
     return write_form(ScheduleReader::kDeployment, system.deployment, std::move(out));
   };
   Tree roles = make_map({});

@@ -119,12 +119,19 @@ const std::vector<Field>& fields() {
       FIELD("cluster.founders", cluster.founders,
             "node-1 to node-N form the cluster; the rest start down with empty disks (0: all)",
             {.most = kNodesMax}),
+      FIELD("cluster.hide-spares", cluster.hides_spares,
+            "External systems: {peers} has only the initial members, and clients avoid nodes that "
+            "have not joined or have left. "
+            "`replication`, `scale-out` and `scale-in` imply it",
+            kSubject),
       FIELD("cluster.clients", cluster.clients, "Number of clients, named client-1 to client-N",
             {.least = 1, .most = 100'000, .traits = Field::kOfWorkload}),
       FIELD("cluster.partitions", node.partitioning.partitions,
             "Number of partitions; more spread load and repair evenly but cost more to track",
             {.least = 1, .most = kPartitionsMax}),
-      FIELD("cluster.replication", node.partitioning.replication, "Replicas of each partition",
+      FIELD("cluster.replication", node.partitioning.replication,
+            "Replicas of each partition. In an external system it is the copies of each key, and "
+            "by default every node has one",
             {.least = 1, .most = 1'000}),
       FIELD(
           "cluster.placement", node.partitioning.placement,

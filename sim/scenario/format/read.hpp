@@ -74,6 +74,10 @@ class ScheduleReader {
   static const Form<Deployment> kDeployment;
   static const Form<ConfigFile> kConfigFile;
   static const Form<LeaderProbe> kLeaderProbe;
+  static const Form<Sharding> kSharding;
+  static const Form<OwnersRequest> kOwnersRequest;
+  static const Form<RepairClaim> kRepairClaim;
+  static const Form<LeaveOrder> kLeaveOrder;
   static const Form<Schedule> kRaft;
   static const Form<InitialLog> kInitialLog;
   static const Form<Measurement> kMeasurement;
@@ -197,6 +201,7 @@ class ScheduleReader {
   void read_candidates(const Tree& map, ComparisonQuestion& out);
   void read_conditions(const Tree& map, ComparisonQuestion& out);
   void read_nemesis_section(const Tree& file);  // read_nemesis.cpp
+  void check_rounds(const Tree& section, Nemesis& nemesis);
   void read_drawn(const Nemesis& nemesis, const Tree& section);
   void read_plugin_name(const Tree& value, const Field& field, std::string& name);
   void check_whole(const Tree& file);
@@ -242,6 +247,10 @@ class ScheduleReader {
   void read_processes(const Tree& map, Deployment& out);
   void read_files(const Tree& map, Deployment& out);
   void read_mounts(const Tree& value, Deployment& out);
+  void read_owners(const Tree& value, Sharding& out);
+  void read_repaired(const Tree& value, Sharding& out);
+  void read_leave(const Tree& value, Sharding& out);
+  void read_sharding(const Tree& keys, SystemOptions& out);
   void read_leader(const Tree& value, Deployment& deployment);
   void check_settings(const Tree& file);
 

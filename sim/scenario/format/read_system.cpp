@@ -103,6 +103,7 @@ void ScheduleReader::read_system(const Tree& value) {
   Tree params = make_map({}, system.mark);
   const Tree* settings = nullptr;
   Tree deployment = make_map({}, system.mark);
+  Tree sharding = make_map({}, system.mark);
   if (named.value.kind != Tree::Kind::null) {
     if (plugin->params.empty()) {
       wrong(named.value, plugin->name, "no parameters");
@@ -117,6 +118,9 @@ void ScheduleReader::read_system(const Tree& value) {
       settings = &entry.value;
     } else if (plugin->name == kProgramSystem && find_named(kDeployment, entry.key) != nullptr) {
       deployment.entries.push_back(entry);
+    } else if (find_named(kSharding, entry.key) != nullptr &&
+               find_named(plugin->params, entry.key) == nullptr) {
+      if (entry.value.text != "none") sharding.entries.push_back(entry);
     } else if (plugin->name == "program" && same_name(entry.key, "functions")) {
       params.entries.push_back(
           {entry.key, entry.mark, as_function_lines(entry.value, custom_operations_, problems_)});
@@ -141,6 +145,9 @@ void ScheduleReader::read_system(const Tree& value) {
     }
   }
   read_entries(deployment, "`program`", kDeployment, out.deployment);
+  read_sharding(sharding, out);
+  deployment.entries.insert(deployment.entries.end(), sharding.entries.begin(),
+                            sharding.entries.end());
   if (!problems_.empty() || !plugin->problem) return;
   if (const auto problem = plugin->problem(out.params, schedule_)) {
     const auto about = std::ranges::find_if(deployment.entries, [&problem](const Entry& entry) {
@@ -204,6 +211,7 @@ void ScheduleReader::check_system(const Tree& file) {
       continue;
     }
     for (const Entry& part : entry.value.entries) {
+      if (key == "cluster" && part.key == "replication") continue;  // see ClusterOptions::copies
       if (is_of_builtin_node(key, part.key)) refuse(part, entry.key + "." + typed(part));
       const bool is_level =
           key == "client" && (same_name(part.key, "read") || same_name(part.key, "write"));

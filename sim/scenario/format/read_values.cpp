@@ -437,7 +437,8 @@ Params ScheduleReader::read_params(const Tree& value, const Vocabulary::Plugin& 
       std::vector<std::string> known;
       for (const ParamSpec& each : plugin.params) known.push_back(written_name(each.name));
       if (plugin.takes_settings) known.emplace_back("settings");
-      if (plugin.name == "program") known = known_keys(kDeployment, std::move(known));
+      if (plugin.name == "program")
+        known = known_keys(kDeployment, known_keys(kSharding, std::move(known)));
       if (plugin.takes_settings && !schedule_.cluster.roles.empty())
         known = known_keys(kRole, std::move(known));
       unknown_key(entry, "`" + plugin.name + "`", known);

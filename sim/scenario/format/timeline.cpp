@@ -47,7 +47,9 @@ const Form<Step> ScheduleReader::kStep = {
      "Store named values through consensus, which do not configure the store; { size: 20KiB } "
      "makes a value"},
     {"workload", "workload", "Generate random operations"},
-    {"wait", "nothing", "Do nothing except wait for the trigger"},
+    {"wait", "wait",
+     "Do nothing except wait for the trigger. With `converged`, also wait until the replicas of an "
+     "external system agree; later `at` steps move by that time"},
     {"end", "string", "End the fault of the step with this label"},
     {"remove", "true", "Drop the inherited step with this label"},
 };
@@ -58,12 +60,13 @@ const Form<action::Inject> ScheduleReader::kFaultOptions = {
     member<&action::Inject::may_miss>("may-miss", "flag", "The fault is allowed to have no effect"),
     member<&action::Inject::if_tolerated>(
         "if-tolerated", "flag",
-        "Skip the fault if the current voters need the target's log for a majority"),
+        "Skip the fault if the current voters need the target's log for a majority. In an external "
+        "system, wait up to 10s until other nodes return all acknowledged writes, or else skip it"),
 };
 
 // They are parameters of the fault, which with_step_options() hands to it.
 const Form<action::Inject> ScheduleReader::kRunOptions = {
-    {"on", "hosts", "With `run`: the nodes (default: node-1)"},
+    {"on", "hosts", "With `run`: the nodes or clients (default: node-1)"},
     {"output", "string", "With `run`: a pattern that the output must contain"},
     {"retries", "integer", "With `run`: further attempts, a second apart"},
     {"timeout", "duration", "With `run`: the limit of each attempt"},
@@ -412,9 +415,11 @@ Action ScheduleReader::read_action(const Entry& entry) {
   if (name == "set") return read_configure(entry);
   if (name == "workload") return read_workload(entry);
   if (name == "wait") {
+    if (entry.value.text == "converged") return action::Wait{.for_replicas = true};
     if (entry.value.kind != Tree::Kind::null &&
         !(entry.value.is_scalar() && entry.value.text == "true")) {
-      wrong(entry.value, "wait", "true", "use `at`, `after` or `when` to set how long");
+      wrong(entry.value, "wait", "true or converged",
+            "use `at`, `after` or `when` to set how long");
     }
     return action::Wait{};
   }

@@ -5,6 +5,7 @@
 
 #include "model/outside.hpp"
 #include "model/params.hpp"
+#include "model/roles.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/format/keys.hpp"
 #include "sim/scenario/format/print.hpp"
@@ -116,6 +117,8 @@ Tree step_tree(const Step& step, const Vocabulary* vocabulary) {
     out = write_form(ScheduleReader::kFaultOptions, *inject, std::move(out));
   } else if (const auto* end = std::get_if<action::End>(&step.action)) {
     out.set("end", make_scalar(end->label));
+  } else if (awaits_replicas(step)) {
+    out.set("wait", make_scalar("converged"));
   } else if (std::holds_alternative<trigger::Next>(step.trigger)) {
     out.set("wait", make_scalar("true"));
   }

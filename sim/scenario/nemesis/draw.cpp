@@ -61,7 +61,8 @@ class Drawer {
     if (nemesis_.mode == Nemesis::Mode::bounded) make_epochs();
     for (const NemesisFault* fault : faults_) strike_again_and_again(*fault);
     for (const Epoch& epoch : epochs_) strike_alone(epoch);
-    if (nemesis_.mode != Nemesis::Mode::bounded && chance(random("last-aim"), nemesis_.aim))
+    if (nemesis_.mode != Nemesis::Mode::bounded && nemesis_.aims_at_end &&
+        chance(random("last-aim"), nemesis_.aim))
       add_last_aimed();
     if (below(random("lasting"), 1'000'000) < nemesis_.lasting.ppm) make_one_last();
     if (too_many_) return std::nullopt;
@@ -340,7 +341,7 @@ class Drawer {
         continue;
       }
       const NemesisSpec& spec = fault.plugin->nemesis;
-      if (destroys(fault, values)) continue;  // in an epoch of its own
+      if (destroys(fault, values) && !fault.is_guarded) continue;  // in an epoch of its own
       const bool bounded = nemesis_.mode == Nemesis::Mode::bounded;
       if (bounded && spec.alone) continue;
       if (!bounded || (spec.out.empty() && spec.after == NemesisSpec::After::nothing)) {
@@ -404,7 +405,7 @@ class Drawer {
             MonotonicTime until, bool anyone) {
     const NemesisFault& fault = strike.fault;
     const NemesisSpec& spec = fault.plugin->nemesis;
-    const bool followed = spec.after != NemesisSpec::After::nothing;
+    const bool followed = spec.after != NemesisSpec::After::nothing && !fault.is_guarded;
     Tree params = make_map({}, fault.mark);
     Tree victims;
     for (const auto& [name, value] : values) {
@@ -438,8 +439,9 @@ class Drawer {
       add_aimed({label, params, strike.at, strike.at + *lasts}, strike);
     Tree step = step_of(label, fault.mark, strike.at, fault.plugin->name, std::move(params), lasts);
     // Epochs count the founding voters; only the run knows whether one was removed since.
-    if (nemesis_.mode == Nemesis::Mode::bounded && capabilities_of(schedule_).reports_members &&
-        destroys(fault, values)) {
+    if (fault.is_guarded ||
+        (nemesis_.mode == Nemesis::Mode::bounded && capabilities_of(schedule_).reports_members &&
+         destroys(fault, values))) {
       step.set("if-tolerated", make_scalar("true", fault.mark));
     }
     if (!fault.when) {

@@ -101,7 +101,8 @@ class Reader {
     } else {
       read_presets(section);
     }
-    if (!failed_ && section.find("from") == nullptr && section.find("until") == nullptr)
+    if (!failed_ && out_.rounds == 0 && section.find("from") == nullptr &&
+        section.find("until") == nullptr)
       fit_window_to_workload(out_, schedule_);
     check(section);
     if (failed_) return std::nullopt;
@@ -167,6 +168,12 @@ class Reader {
   [[nodiscard]] bool hides_leader() const {
     const SystemSpec* const spec = spec_of(schedule_.cluster.system);
     return spec != nullptr && spec->is_program && !has_leader_probe(schedule_.cluster);
+  }
+
+  [[nodiscard]] bool has_class_of(const std::string& fault) const {
+    return std::ranges::any_of(out_.requests, [&fault](const TestRequest& each) {
+      return each.kind == RequestKind::fault_class && std::ranges::count(each.parts, fault) != 0;
+    });
   }
 
   void forget(const std::string& name) {
@@ -237,6 +244,7 @@ class Reader {
     NemesisFault fault{.name = name, .mark = entry.mark, .plugin = plugin};
     const bool known = declared(fault);
     const Tree* const own = own_faults_ == nullptr ? nullptr : own_faults_->find(entry.key);
+    fault.is_guarded = is_own() && needs_other_copies(name) && has_class_of(name);
     fault.has_own_every = own != nullptr && own->find("every") != nullptr;
     fault.has_own_length = own != nullptr && own->find("for") != nullptr;
     if (wanted == "signal" && (other != nullptr ? other->text : entry.key) == "crash") {
@@ -390,7 +398,7 @@ class Reader {
 
   // Who comes back has what it had synced.
   void check_disks(const NemesisFault& fault, const Entry& entry) {
-    if (!may_destroy(*fault.plugin) || fault.keeps_damage) return;
+    if (!may_destroy(*fault.plugin) || fault.keeps_damage || fault.is_guarded) return;
     bool destroys = fault.plugin->nemesis.destroys == nullptr;
     DrawnValues first;
     for (const NemesisFault::Value& value : fault.values) {
@@ -533,7 +541,9 @@ std::uint32_t expendable(const Schedule& schedule) {
   const std::uint32_t nodes = schedule.cluster.nodes;
   const std::uint32_t founders =
       schedule.cluster.founders == 0 ? nodes : std::min(schedule.cluster.founders, nodes);
-  const std::uint32_t owners = std::min(founders, schedule.node.partitioning.replication);
+  const std::uint32_t copies = schedule.cluster.copies;
+  const std::uint32_t owners =
+      std::min(founders, copies != 0 ? copies : schedule.node.partitioning.replication);
   const std::uint32_t voters = std::min(founders, schedule.node.raft.voters_max);
   std::uint32_t least = std::min(owners, voters);
   // Smaller roles have no majority to keep.

@@ -56,6 +56,7 @@ struct NemesisFault {
   bool is_of_minority = false;  // its victims come from one minority, the same for the whole run
   bool has_own_every = false;   // the file gives `every`
   bool has_own_length = false;  // the file gives `for`
+  bool is_guarded = false;      // its steps have `if-tolerated`
 };
 
 struct Nemesis {
@@ -69,12 +70,20 @@ struct Nemesis {
   DurationRange rest{3s, 6s};  // between epochs
   Duration repair = 10s;       // instead, after an epoch in which a disk was lost
   std::vector<NemesisFault> faults{};
-  bool is_dense = false;  // every second swarm has five faults in eight, and not one in four
-  Share lasting{};        // of the seeds
-  Share aim{};            // of the crashes: see aimed_crashes.hpp
+  bool is_dense = false;    // every second swarm has five faults in eight, and not one in four
+  Share lasting{};          // of the seeds
+  Share aim{};              // of the crashes: see aimed_crashes.hpp
+  bool aims_at_end = true;  // `aim` also applies to a last crash of all nodes
   bool follows_workload = false;  // see window.hpp
   // The presets and classes, and those of their faults that are missing from `faults`.
   std::vector<TestRequest> requests{};
+
+  // See rounds.hpp.
+  std::uint32_t rounds = 0;
+  std::uint32_t keys = 36;
+  Share reads{};
+  bool deletes = true;
+  std::uint64_t value_bytes = 0;
 };
 
 inline Choices choices_of(Nemesis::Mode /*any*/) {

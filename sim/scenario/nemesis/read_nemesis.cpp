@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <set>
 
+#include "model/system.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/nemesis/held.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
+#include "sim/scenario/nemesis/rounds.hpp"
+#include "sim/scenario/nemesis/tolerances.hpp"
 
 namespace rejoin::sim {
 
@@ -37,6 +40,26 @@ const Form<Nemesis> ScheduleReader::kNemesis = {
                           "acknowledgement while syncs are slow, or during the catch-up after "
                           "the restart. With `tolerates`, the default is 50%"),
     {"faults", "drawn-faults", "Faults to inject, with their frequency and parameters"},
+    {"rounds", "count-or-pick",
+     "With `tolerates` and an external system: each seed has this many rounds of load, faults, "
+     "recovery and checks, and the nemesis generates the load too",
+     [](Self& self, const Entry& entry, Nemesis& out) {
+       out.rounds = self.read_count(entry.value, "rounds", kNemesisRoundsMax);
+     }},
+    {"keys", "count-or-pick", "With `rounds`: the number of keys (default: 36)",
+     [](Self& self, const Entry& entry, Nemesis& out) {
+       out.keys = self.read_count(entry.value, "keys", kRoundKeysMax);
+     }},
+    member<&Nemesis::reads>("reads", "share",
+                            "With `rounds`: the share of reads. Above 0%, clients compete for the "
+                            "keys, as checks of the "
+                            "history need; otherwise a key seldom changes twice in a round"),
+    member<&Nemesis::deletes>("deletes", "flag", "With `rounds`: clients also delete keys"),
+    {"value-size", "size", "With `rounds`: some values are this long (default: all are short)",
+     [](Self& self, const Entry& entry, Nemesis& out) {
+       out.value_bytes =
+           self.read_as<Size>(entry.value, "value-size", ParamType::size).value_or(Size{}).bytes;
+     }},
 };
 
 bool may_last(const NemesisFault& fault, const Schedule& schedule) {
@@ -53,6 +76,50 @@ bool may_last(const NemesisFault& fault, const Schedule& schedule) {
          std::ranges::any_of(fault.values, may_hit_minority);
 }
 
+void ScheduleReader::check_rounds(const Tree& section, Nemesis& nemesis) {
+  const auto reject = [&](const std::string& key, const std::string& why, const std::string& hint) {
+    if (const Tree* const value = section.find(key))
+      problems_.add(value->mark, "`nemesis." + key + "` " + why, hint);
+  };
+  if (section.find("rounds") == nullptr) {
+    for (const char* const key : {"keys", "reads", "deletes", "value-size"})
+      reject(key, "describes the load of `rounds`", "add `rounds: 5`, or remove it");
+    return;
+  }
+  for (const char* const key : {"until", "lasting"})
+    reject(key, "does not apply to `rounds`, which last until their faults have ended",
+           "remove it");
+  if (nemesis.mode != Nemesis::Mode::outages)
+    reject("mode", "must be outages with `rounds`", "remove it");
+  if (nemesis.reads.ppm > 900'000) reject("reads", "leaves too few writes", "use at most 90%");
+  if (section.find("from") == nullptr) nemesis.from = MonotonicTime(1s);
+  nemesis.until = nemesis.from + 1s;
+  const SystemOptions& system = schedule_.cluster.system;
+  const SystemSpec* const spec = spec_of(system);
+  if (spec == nullptr || section.find("tolerates") == nullptr) {
+    return reject("rounds", "needs `cluster.system` and `nemesis.tolerates`",
+                  "`rejoin init --program COMMAND` writes such a file");
+  }
+  const auto lacks = [&](OperationKind kind) {
+    return spec->lacks == nullptr ? "" : spec->lacks(system, kind);
+  };
+  for (const OperationKind kind : {OperationKind::read, OperationKind::write}) {
+    if (!lacks(kind).empty())
+      problems_.add(mark_of(section, "tolerates", section.mark),
+                    "the test needs requests, but `cluster.system` does not say " + lacks(kind));
+  }
+  const bool can_delete = lacks(OperationKind::remove).empty() &&
+                          std::ranges::count(spec->operations, OperationKind::remove) != 0;
+  if (can_delete || !std::exchange(nemesis.deletes, false)) return;
+  nemesis.requests.push_back(
+      {.kind = RequestKind::step,
+       .name = "delete",
+       .omission =
+           Omission{Omission::Cause::settings, "no-deletes", "the system has no request for it",
+                    "add `cluster.system.remove`, or set `nemesis.deletes: false`"},
+       .is_optional = true});
+}
+
 void ScheduleReader::read_nemesis_section(const Tree& file) {
   const Tree* const section = file.find("nemesis");
   // A wrong timeline or cluster would be blamed on the nemesis.
@@ -63,6 +130,7 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
     scalars.mode = Nemesis::Mode::outages;
     scalars.is_dense = true;  // a search of real programs can afford only a few seeds
     scalars.aim = {.ppm = 500'000};
+    make_room_for(*section->find("tolerates"), schedule_);
   }
   // As in Jepsen, faults end with the load, so that final reads find a system that has recovered.
   for (const Step& step : schedule_.timeline) {
@@ -72,6 +140,7 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
     scalars.until = start->time + *load->lasts;
   }
   read_entries(*section, "`nemesis`", kNemesis, scalars, "nemesis");
+  check_rounds(*section, scalars);
   nemesis_ = read_nemesis(*section, std::move(scalars), vocabulary_, schedule_, problems_);
   if (!nemesis_) return;
   if (nemesis_->lasting != Share{} &&
@@ -129,7 +198,9 @@ Schedule ScheduleReader::complete(const Undrawn& undrawn, const Tree& file) {
 }
 
 void ScheduleReader::read_drawn(const Nemesis& nemesis, const Tree& section) {
-  auto drawn = draw_steps(nemesis, vocabulary_, schedule_, *variation_, windows_);
+  auto drawn = nemesis.rounds != 0
+                   ? draw_rounds(nemesis, vocabulary_, schedule_, *variation_)
+                   : draw_steps(nemesis, vocabulary_, schedule_, *variation_, windows_);
   if (!drawn) {
     problems_.add(mark_of(section, "until", section.mark),
                   "seed " + std::to_string(variation_->strikes) + " generates more than " +

@@ -1,4 +1,5 @@
 #include "sim/scenario/nemesis/tolerances.hpp"
+#include "model/roles.hpp"
 #include "model/text/listing.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
@@ -41,6 +42,15 @@ const std::vector<Tolerance>& tolerances() {
       {"corruption", R"({
         bit-rot: { then: restart, bits: 1..8, every: 1s..6s, for: 200ms },
         corrupt-tail: { then: restart, every: 10s..40s } })"},
+      {"splits", R"({
+        split: { fault: partition, groups: [[random], [others]], every: 1s..8s, for: 1s..30s } })"},
+      {"scale-out", R"({
+        scale-out: { fault: join, every: 1s..12s } })"},
+      {"scale-in", R"({
+        scale-in: { fault: leave, target: random, keep-replicas: true, timeout: 1m,
+                    every: 2s..20s } })"},
+      {"replacements", R"({
+        replacement: { fault: restart, target: random, wipe: true, every: 2s..20s } })"},
   };
   return all;
 }
@@ -93,6 +103,63 @@ void apply_change(Tree& all, const Entry& change, const Vocabulary& vocabulary,
                known_hint(change.key, texts_of(all.entries, &Entry::key)));
 }
 
+std::vector<NodeId> replicas_of(const Schedule& schedule, bool are_initial) {
+  std::vector<NodeId> out = nodes_that(schedule.cluster, &Role::holds_data);
+  std::erase_if(
+      out, [&](NodeId node) { return is_initial_member(schedule.cluster, node) != are_initial; });
+  return out;
+}
+
+std::optional<Omission> why_impossible(const Entry& fault, const Schedule& schedule) {
+  using enum Omission::Cause;
+  const ClusterOptions& cluster = schedule.cluster;
+  const bool is_builtin = capabilities_of(schedule).has_node_options;
+  const std::uint32_t copies = is_builtin ? schedule.node.partitioning.replication : cluster.copies;
+  if (fault.value.find("groups") != nullptr && cluster.nodes == 1)
+    return Omission{inapplicable, "does-not-apply", "one node cannot be split",
+                    "raise `cluster.nodes`"};
+  if (fault.key == "scale-out" && replicas_of(schedule, false).empty())
+    return Omission{settings, "no-spare-node", "every node is a member from the start",
+                    "set `initial-members`"};
+  if (fault.key == "scale-in" && cluster.nodes <= std::max(copies, 2U))
+    return Omission{settings, "no-spare-member", "too few nodes would stay",
+                    "raise `cluster.nodes`"};
+  if (fault.key == "replacement" && is_builtin) {
+    return Omission{settings, "needs-bounded",
+                    "the built-in store loses disks only under a bounded nemesis",
+                    "use `nemesis.preset: hosts` instead"};
+  }
+  if (needs_other_copies(fault.key) && !is_builtin && (copies == 1 || cluster.nodes == 1))
+    return Omission{settings, "no-other-copy", "each key has only one copy",
+                    "use more copies, or a step in the timeline"};
+  return std::nullopt;
+}
+
+// Fills in the values that depend on the cluster.
+void fit(Entry& fault, const Schedule& schedule) {
+  const auto word = [&fault](const std::string& text) { return make_scalar(text, fault.mark); };
+  std::vector<Tree> choices;
+  if (fault.key == "scale-out") {
+    for (const NodeId node : replicas_of(schedule, false)) choices.push_back(word(to_name(node)));
+  }
+  for (std::uint32_t size = 1; fault.key == "split" && 2 * size <= schedule.cluster.nodes; ++size) {
+    choices.push_back(
+        make_list({make_list({word("random(" + std::to_string(size) + ')')}, fault.mark),
+                   make_list({word("others")}, fault.mark)},
+                  fault.mark));
+  }
+  if (needs_other_copies(fault.key) && !schedule.cluster.roles.empty()) {
+    for (const NodeId node : replicas_of(schedule, true)) choices.push_back(word(to_name(node)));
+  }
+  if (!choices.empty()) {
+    fault.value.set(fault.key == "split" ? "groups" : "target",
+                    make_map("pick", fault.mark, make_list(choices, fault.mark)));
+  }
+  const std::optional<Duration> notice = schedule.cluster.system.sharding.notices_after;
+  if (notice && (fault.key == "kill" || fault.key == "split" || fault.key == "long-isolation"))
+    fault.value.set("for", word("200ms.." + rejoin::to_text(200ms + 2 * *notice)));
+}
+
 std::vector<Tree> targets_of(const NemesisFault& fault) {
   std::vector<Tree> out;
   for (const NemesisFault::Value& value : fault.values) {
@@ -104,6 +171,21 @@ std::vector<Tree> targets_of(const NemesisFault& fault) {
 
 }  // namespace
 }  // namespace tolerating
+
+bool needs_other_copies(std::string_view fault) {
+  return fault == "scale-in" || fault == "replacement";
+}
+
+void make_room_for(const Tree& classes, Schedule& schedule) {
+  ClusterOptions& cluster = schedule.cluster;
+  if (capabilities_of(schedule).has_node_options) return;
+  for (const Tree& name : one_or_many(classes)) {
+    const bool grows = same_name(name.text, "scale-out");
+    if (!hides_spares(cluster)) cluster.hides_spares = grows || same_name(name.text, "scale-in");
+    if (grows && cluster.roles.empty() && tolerating::replicas_of(schedule, false).empty())
+      cluster.founders = cluster.nodes++;
+  }
+}
 
 Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary& vocabulary,
                       const Schedule& schedule, std::vector<TestRequest>& requests,
@@ -123,15 +205,13 @@ Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary&
                         .name = std::string(row->name),
                         .parts = texts_of(own.entries, &Entry::key)});
     for (Entry& entry : own.entries) {
-      if (entry.value.find("groups") == nullptr || schedule.cluster.nodes > 1) {
-        out.entries.push_back(std::move(entry));
+      if (auto omission = tolerating::why_impossible(entry, schedule)) {
+        requests.push_back(
+            {.kind = RequestKind::fault, .name = entry.key, .omission = std::move(omission)});
         continue;
       }
-      requests.push_back(
-          {.kind = RequestKind::fault,
-           .name = entry.key,
-           .omission = Omission{Omission::Cause::inapplicable, "does-not-apply",
-                                "one node cannot be split", "raise `cluster.nodes`"}});
+      tolerating::fit(entry, schedule);
+      out.entries.push_back(std::move(entry));
     }
   }
   if (faults == nullptr) return out;

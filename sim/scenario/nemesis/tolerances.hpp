@@ -16,6 +16,10 @@ struct Tolerance {
 
 [[nodiscard]] const std::vector<Tolerance>& tolerances();
 [[nodiscard]] std::vector<std::string> tolerated_fault_names();
+// Whether that fault of a class takes the data of a node away.
+[[nodiscard]] bool needs_other_copies(std::string_view fault);
+// Gives an external system the spare node that `scale-out` needs, unless it has one.
+void make_room_for(const Tree& classes, Schedule& schedule);
 
 // The faults of these classes, with the changes that `faults` makes to them. It may be null.
 // Adds the classes to `requests`, and also the faults that this cluster has no use for.

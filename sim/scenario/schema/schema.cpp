@@ -99,7 +99,7 @@ std::vector<std::string> invariant_names(const Vocabulary& vocabulary) {
 Types plain_types() {
   Types types = {
       {"anything", true},
-      {"nothing", nothing()},
+      {"wait", any_of({nothing(), {{"const", "converged"}}})},
       {"true", {{"const", true}}},
       {"any", {{"const", "any"}}},
       {"format", {{"const", kFormat}}},
@@ -232,6 +232,7 @@ Json system_map(const Vocabulary& vocabulary, const Types& types) {
     if (!plugin.params.empty()) ways.push_back(schema::of(plugin.params.front()));
     keys.emplace_back(plugin.name, described(any_of(std::move(ways)), plugin.help));
   }
+  keys = with_rows(ScheduleReader::kSharding, types, std::move(keys));
   Json map = schema::map_of(with_rows(ScheduleReader::kDeployment, types, std::move(keys)));
   map["additionalProperties"] = true;
   map["minProperties"] = 1;
@@ -244,6 +245,10 @@ Json named(Json value) {
 
 void add_system_types(const Vocabulary& vocabulary, Types& types) {
   types["named-texts"] = named(string_type());
+  types["answers"] = one_or_list(types.at("label"));
+  types["owners-request"] = any_of({string_type(), of_form(ScheduleReader::kOwnersRequest, types)});
+  types["repair-claim"] = any_of({string_type(), of_form(ScheduleReader::kRepairClaim, types)});
+  types["leave-order"] = any_of({string_type(), of_form(ScheduleReader::kLeaveOrder, types)});
   types["files"] = named(of_form(ScheduleReader::kConfigFile, types));
   types["mounts"] = any_of({types.at("strings"), types.at("named-texts")});
   types["leader-probe"] = any_of({string_type(), of_form(ScheduleReader::kLeaderProbe, types)});

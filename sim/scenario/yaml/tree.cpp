@@ -92,6 +92,11 @@ bool is_ignored(std::string_view key) {
   return key.starts_with("x-");
 }
 
+bool is_request(std::string_view text) {
+  const std::size_t space = text.find(' ');
+  return space != std::string_view::npos && text.substr(space).starts_with(" :");
+}
+
 bool is_label(std::string_view text) {
   return !text.empty() && text.size() <= kLabelMax && std::ranges::all_of(text, is_name_char);
 }

@@ -98,6 +98,8 @@ template <class Row>
 // Letters, digits, `-` and `_`, at most kLabelMax of them.
 inline constexpr std::size_t kLabelMax = 64;
 [[nodiscard]] bool is_label(std::string_view text);
+// Whether it has the form of `GET :8008/primary` or `redis :6379 ROLE`.
+[[nodiscard]] bool is_request(std::string_view text);
 // What was found, for messages: `5` in backticks, `a list`, `a map`, `nothing`.
 [[nodiscard]] std::string found(const Tree& tree);
 

@@ -338,6 +338,11 @@ std::optional<Tree> parse_override(const Override& change, Problems& problems) {
       std::make_shared<Source>(Source{"--set " + change.path + "=" + change.value, {}});
   const auto lines = std::make_shared<Source>(Source{source->file, split_at(change.value, "\n")});
   if (change.value.size() > kFileBytesMax || !check_text(lines, problems)) return std::nullopt;
+  // YAML would read the JSON body of a request as a map.
+  const std::string_view text = change.value;
+  if (is_request(text) && is_label(text.substr(0, text.find(' '))) &&
+      text.find_first_of("0123456789") == text.find(':') + 1)
+    return make_scalar(change.value, {source});
   return parse(source, with_joined_surrogates(change.value), problems);
 }
 

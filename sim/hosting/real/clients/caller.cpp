@@ -7,10 +7,14 @@
 #include <sstream>
 #include <utility>
 
+#include "model/input_error.hpp"
 #include "model/text/excerpt.hpp"
+#include "sim/history/json.hpp"
 #include "sim/hosting/real/clients/function_forms.hpp"
+#include "sim/hosting/real/clients/sharding_forms.hpp"
 #include "sim/hosting/real/network/tcp/tcp.hpp"
 #include "sim/invariants/codes.hpp"
+#include "sim/kernel/cluster_state.hpp"
 
 namespace rejoin::sim::real {
 
@@ -94,6 +98,28 @@ void Caller::ask(const std::vector<Invocation>& invocations, const SystemRequest
   start(invocations.front().form->port(), begin, request);
 }
 
+void Caller::ask_for_owners(const RequestForm& form, const std::string& pointer,
+                            const SystemRequest& request) {
+  const Invocation invocation{.function = "owners",
+                              .form = &form,
+                              .values = placeholders_of(request),
+                              .intent = Intent::read,
+                              .rule = {.pointer = ""},
+                              .has_texts = true};
+  send({.begin = [&form, invocation](const Route& to) { return form.invoke({invocation}, to); },
+        .request = request,
+        .route = {.host = to_name(machine_.node()), .port = form.port()},
+        .done =
+            [this, request, pointer](const Reply& reply) {
+              if (reply.redirect) return refuse(request, reply.why);
+              if (reply.outputs.empty()) return conclude(request, reply);
+              const auto owners =
+                  owners_in(history::to_json(reply.outputs.front()), pointer, machine_.nodes());
+              if (!owners) throw InputError(owners.error());
+              machine_.answer(request, {.result = ResultKind::value, .owners = *owners});
+            }});
+}
+
 void Caller::start(std::uint16_t port, Begin begin, const SystemRequest& request) {
   send({.begin = std::move(begin),
         .request = request,
@@ -118,8 +144,9 @@ void Caller::probe(const RequestForm& form, Intent intent, const Probed& done) {
         .done =
             [done](const Reply& reply) {
               const SystemAnswer answer = reply.answer.value_or(SystemAnswer{});
-              done(answer.result == ResultKind::ok || answer.result == ResultKind::value,
-                   answer.value);
+              const bool has_succeeded =
+                  answer.result == ResultKind::ok || answer.result == ResultKind::value;
+              done(has_succeeded, has_succeeded ? answer.value : reply.why);
             }});
 }
 
@@ -197,6 +224,12 @@ void Caller::conclude(const SystemRequest& request, const Reply& reply) {
   if (!reply.mismatch.says.empty() && !has_found_value_ && mismatches_.size() < kMismatchesMax &&
       mismatches_.insert(reply.mismatch.says).second) {
     machine_.log_coded({reply.mismatch.code, std::string(kSuspectLine) + reply.mismatch.says});
+  }
+  if (request.id.n >= Inspections::kFirstNumber) {
+    SystemAnswer answer = *reply.answer;
+    answer.why = reply.why;
+    answer.is_unusable = reply.is_rejected;
+    return machine_.answer(request, answer);
   }
   if (result == ResultKind::unavailable) {
     if (is_running_() && !reply.is_rejected) note("a client was refused: " + reply.why);

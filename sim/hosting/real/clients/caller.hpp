@@ -31,7 +31,10 @@ class Caller {
   void ask(const std::vector<Invocation>& invocations, const SystemRequest& request);
   // Answers a request that was not sent to the program.
   void refuse(const SystemRequest& request, const std::string& why);
-  // With Intent::read, a success has a value.
+  // Answers a request that `asks_for_owners`. Throws InputError if the reply names no nodes.
+  void ask_for_owners(const RequestForm& form, const std::string& pointer,
+                      const SystemRequest& request);
+  // With Intent::read, a success has a value. A failure has its reason instead.
   using Probed = std::function<void(bool has_succeeded, std::string_view value)>;
   void probe(const RequestForm& form, Intent intent, const Probed& done);
 

@@ -21,6 +21,8 @@ std::optional<SystemAnswer> answer_of(const nlohmann::json& line) {
   if (result == "ok") return SystemAnswer{.result = ResultKind::ok};
   if (result == "not-found") return SystemAnswer{.result = ResultKind::not_found};
   if (result == "refused") return SystemAnswer{.result = ResultKind::unavailable};
+  if (result == "not-owner")
+    return SystemAnswer{.result = ResultKind::unavailable, .is_not_owner = true};
   if (result != "value" || !line.contains("value") || !line["value"].is_string())
     return std::nullopt;
   return SystemAnswer{.result = ResultKind::value, .value = line["value"].get<std::string>()};
@@ -85,7 +87,7 @@ void ClientProgram::read(std::string_view line) {
       open.micro_ops == 0 ? answer_of(json) : transaction_answer_of(json, line, open.micro_ops);
   if (answer) return open.answer(*answer);
   fail(open.micro_ops == 0
-           ? "and a result is ok, value (with a text), not-found or refused"
+           ? "and a result is ok, value (with a text), not-found, not-owner or refused"
            : "but the result of this transaction is refused, or ok with nothing but `outputs`: " +
                  hosting::expected_outputs(open.micro_ops));
 }

@@ -11,16 +11,19 @@ namespace {
 
 class DriverMachine final : public GuestNode {
  public:
-  DriverMachine(Machine& machine, const SystemOptions& options)
-      : GuestNode(machine, options, {options.deployment.driver}) {}
+  using GuestNode::GuestNode;
   ~DriverMachine() override { end_programs(); }
   DriverMachine(const DriverMachine&) = delete;
   DriverMachine& operator=(const DriverMachine&) = delete;
 
   [[nodiscard]] Operable* operable() override { return &supervisor_; }
+  void on_exit(const GuestProcess& process, int status) override {
+    if (!supervisor_.on_exit(process, status)) GuestNode::on_exit(process, status);
+  }
 
  private:
   void launch() override {
+    if (options().deployment.driver.empty()) return;
     const std::string problem = driver_.start(os(), command_of(options().deployment.driver));
     if (!problem.empty()) on_failure({"not-started", "the client program: " + problem});
   }
@@ -32,7 +35,7 @@ class DriverMachine final : public GuestNode {
   }
 
   ClientProgram driver_{[this](const Diagnosis& what) { on_failure(what); }};
-  // It has no named processes: it only tells the setup when the driver runs.
+  // It has no named processes: it runs commands, and tells the setup when the driver runs.
   Supervisor supervisor_{
       *this, [this] { return is_ready() ? Operable::Stage::ready : Operable::Stage::starting; }};
 };
@@ -40,8 +43,10 @@ class DriverMachine final : public GuestNode {
 }  // namespace
 }  // namespace driver_machine
 
-std::unique_ptr<Replica> make_driver_machine(Machine& machine, const SystemOptions& options) {
-  return std::make_unique<driver_machine::DriverMachine>(machine, options_of_driver(options));
+std::unique_ptr<Replica> make_driver_machine(Machine& machine, const SystemOptions& options,
+                                             const std::vector<std::string>& commands) {
+  return std::make_unique<driver_machine::DriverMachine>(machine, options_of_driver(options),
+                                                         commands);
 }
 
 }  // namespace rejoin::sim::real

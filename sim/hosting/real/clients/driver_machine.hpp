@@ -7,7 +7,7 @@
 
 namespace rejoin::sim::real {
 
-[[nodiscard]] std::unique_ptr<Replica> make_driver_machine(Machine& machine,
-                                                           const SystemOptions& options);
+[[nodiscard]] std::unique_ptr<Replica> make_driver_machine(
+    Machine& machine, const SystemOptions& options, const std::vector<std::string>& commands);
 
 }  // namespace rejoin::sim::real

@@ -192,6 +192,7 @@ class HttpForm final : public RequestForm {
                                 const Route& sent) const {
     const unsigned status = response.status;
     const std::string& line = response.status_line;
+    if (contains(options().not_owner, status)) return Reply::not_owner(line);
     const bool changes = intent == Intent::write || intent == Intent::remove;
     const bool has_failed = contains(options().failed, status);
     if (changes && !has_failed && contains(options().acknowledged, status)) {

@@ -263,6 +263,9 @@ class RedisForm final : public RequestForm {
 
   [[nodiscard]] Reply interpret(Intent intent, const Item& item, const Route& sent) const {
     if (item.type == '-') {
+      if (std::ranges::count(options().not_owner_errors,
+                             item.text.substr(0, item.text.find(' '))) != 0)
+        return Reply::not_owner(shown(item));
       if (auto next = redirect_in(item.text, sent)) return {.redirect = next, .why = shown(item)};
       return had_no_effect(item.text) ? Reply::of(ResultKind::unavailable, shown(item))
                                       : Reply::inconclusive(intent, shown(item));

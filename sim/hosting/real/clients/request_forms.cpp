@@ -68,6 +68,11 @@ Reply Reply::of(ResultKind result, std::string why) {
   return {.answer = SystemAnswer{.result = result}, .why = std::move(why)};
 }
 
+Reply Reply::not_owner(std::string why) {
+  return {.answer = SystemAnswer{.result = ResultKind::unavailable, .is_not_owner = true},
+          .why = std::move(why)};
+}
+
 Reply Reply::inconclusive(Intent intent, std::string why) {
   if (intent == Intent::write || intent == Intent::remove) return {.why = std::move(why)};
   return of(ResultKind::unavailable, std::move(why));

@@ -52,6 +52,8 @@ struct FormOptions {
   StatusSet not_found = *parse_statuses(kNotFoundStatuses, {});
   StatusSet failed = *parse_statuses(kFailedStatuses, {});  // wins over `acknowledged`
   bool has_quotes = false;  // Redis: a word in single quotes may contain spaces
+  StatusSet not_owner{};
+  std::vector<std::string> not_owner_errors{};  // Redis: the first words of errors
 };
 
 // Where a request is sent. Redirects change it.
@@ -78,6 +80,7 @@ struct Reply {
   bool is_rejected = false;  // the server responded, and `why` says why that is of no use
 
   [[nodiscard]] static Reply of(ResultKind result, std::string why = {});
+  [[nodiscard]] static Reply not_owner(std::string why);
   // For a reply that guarantees nothing (invariant 2).
   [[nodiscard]] static Reply inconclusive(Intent intent, std::string why);
   [[nodiscard]] Reply rejected(bool is_so = true) && {

@@ -59,9 +59,12 @@ std::string unused_http_param(const SystemOptions& options, const ScenarioForms&
       (all.direct_read && all.direct_read->is_http())) {
     return {};
   }
+  bool has_http_probe = false;
+  for (const auto* const form :
+       {&all.probe, &all.leader, &all.sharding.owners, &all.sharding.repaired, &all.sharding.leave})
+    has_http_probe = has_http_probe || (*form != nullptr && (*form)->is_http());
   for (const ParamSpec& param : http_params()) {
-    if (param.name == "headers" && all.probe && all.probe->is_http()) continue;
-    if (param.name == "headers" && all.leader && all.leader->is_http()) continue;
+    if (param.name == "headers" && has_http_probe) continue;
     if (options.params.get<std::string>(param.name) == param.fallback) continue;
     return as_written(param.name) + " is for HTTP, which none of the requests uses";
   }
@@ -87,7 +90,8 @@ std::vector<ParamSpec> http_params() {
   return out;
 }
 
-tl::expected<ScenarioForms, std::string> ScenarioForms::of(const SystemOptions& options) {
+tl::expected<ScenarioForms, std::string> ScenarioForms::of(const SystemOptions& options,
+                                                           NodeId self) {
   const auto shared = form_options_of(options);
   if (!shared) return tl::unexpected(shared.error());
   ScenarioForms out;
@@ -135,6 +139,9 @@ tl::expected<ScenarioForms, std::string> ScenarioForms::of(const SystemOptions& 
     if (!lacks.empty()) return tl::unexpected("`direct-read` " + lacks);
     out.direct_read = *std::move(form);
   }
+  auto sharding = ShardingForms::of(options, *shared, self);
+  if (!sharding) return tl::unexpected(sharding.error());
+  out.sharding = *std::move(sharding);
   if (const auto all = out.functions.forms();
       text_param(options, "ready").empty() && !all.empty()) {
     out.ready_port = all.front()->port();

@@ -11,6 +11,7 @@
 #include "model/system.hpp"
 #include "sim/hosting/real/clients/function_forms.hpp"
 #include "sim/hosting/real/clients/request_forms.hpp"
+#include "sim/hosting/real/clients/sharding_forms.hpp"
 
 namespace rejoin::sim::real {
 
@@ -21,9 +22,11 @@ struct ScenarioForms {
   std::unique_ptr<RequestForm> probe{};        // null: `ready` is at most a port
   std::unique_ptr<RequestForm> leader{};       // null: `leader` is no request
   std::uint16_t ready_port = 0;                // 0: there is no port to wait for
+  ShardingForms sharding{};
 
   // The error is a sentence.
-  [[nodiscard]] static tl::expected<ScenarioForms, std::string> of(const SystemOptions& options);
+  [[nodiscard]] static tl::expected<ScenarioForms, std::string> of(const SystemOptions& options,
+                                                                   NodeId self = NodeId(1));
 
   // Sentences about `${key}` and `${value}`, which are legal and usually a mistake.
   [[nodiscard]] std::vector<std::string> dollar_notes() const;

@@ -33,7 +33,7 @@ void LeaderWatch::ask() {
   if (request_ != nullptr) {
     return caller_.probe(*request_, probe_.matches.empty() ? Intent::probe : Intent::read,
                          [this, round](bool has_succeeded, std::string_view value) {
-                           conclude(round, has_succeeded, value);
+                           conclude(round, has_succeeded, has_succeeded ? value : "");
                          });
   }
   errand_ = std::make_shared<Errand>(Errand{.command = probe_.command, .is_quiet = true});

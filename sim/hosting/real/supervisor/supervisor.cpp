@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/command_words.hpp"
+#include "model/operator.hpp"
 #include "sim/hosting/real/descriptors/standard_streams.hpp"
 #include "sim/hosting/real/filesystem/path_resolution.hpp"
 
@@ -23,6 +24,7 @@ constexpr Duration kFirstStartMax = 5min;  // for one command, unless `listens-w
 // A process may take this long to act on a signal (systemd's default), or after its step has ended.
 constexpr Duration kShutdownMax = 90s;
 constexpr Duration kShutdownAfterStepMax = 5s;
+constexpr int kLooksBeforeHaltMax = 500;
 
 int signal_named(const std::string& name) {
   static const std::map<std::string, int> kSignals = {
@@ -171,7 +173,7 @@ void Supervisor::forget() {
   services_.clear();
   early_signals_.clear();
   setup_problem_.clear();
-  leading_group_ = stops_ = 0;
+  leading_group_ = stops_ = looks_before_halt_ = 0;
 }
 
 bool Supervisor::on_exit(const GuestProcess& process, int status) {
@@ -188,6 +190,28 @@ bool Supervisor::on_exit(const GuestProcess& process, int status) {
   return service != services_.end();
 }
 
+bool Supervisor::may_depart() const {
+  const ClusterSlot& cluster = node_.cluster();
+  const NodeId self = node_.machine().node();
+  return cluster.leaving.contains(self) || (cluster.awaits_exit && cluster.awaits_exit(self));
+}
+
+// A sidecar that exits first must not cut the server's drain short.
+void Supervisor::on_departure(const std::string& name) {
+  services_.at(name) = {.signals = {Signal{}}};
+  const auto runs = [](const auto& each) { return each.second.pid != 0; };
+  if (name != kMainProcess && std::ranges::any_of(services_, runs)) return;
+  halt_when_idle();
+}
+
+// The command that made the node leave may still have to see its result.
+void Supervisor::halt_when_idle() {
+  if (!errands_.empty() && ++looks_before_halt_ < supervising::kLooksBeforeHaltMax)
+    return node_.after(10ms, [this] { halt_when_idle(); });
+  node_.os().freeze();
+  dynamic_cast<SimulatedMachine&>(node_.machine()).halt_with(HaltCode::departed, kHasLeft);
+}
+
 void Supervisor::on_service_exit(const std::string& name, int status) {
   Service& service = services_.at(name);
   std::vector<Signal>& signals = service.signals;
@@ -201,6 +225,7 @@ void Supervisor::on_service_exit(const std::string& name, int status) {
   }
   const bool is_asked = cause != signals.rend();
   const bool is_timely = is_asked && (stops_ != 0 || node_.now() <= cause->excuses_until);
+  if (status == 0 && !is_timely && may_depart()) return on_departure(name);
   // Some servers always report a shutdown with status 1, and others report an error with it.
   const bool is_doubtful = is_timely && WIFEXITED(status) && WEXITSTATUS(status) == 1;
   if (!died_of_signal && !is_doubtful &&
@@ -296,6 +321,12 @@ void Supervisor::run(const std::shared_ptr<Errand>& errand) {
   node_.after(0ns, [this, errand] {
     if (std::erase(queued_, errand) != 0) run_now(errand);
   });
+}
+
+void Supervisor::leave(const std::shared_ptr<Errand>& errand) {
+  node_.cluster().leaving.insert(node_.machine().node());
+  if (!errand->command.empty()) return run(errand);
+  node_.after(0ns, [this, errand] { send_leave_(errand); });
 }
 
 void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done) {

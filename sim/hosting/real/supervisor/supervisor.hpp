@@ -3,6 +3,7 @@
 //
 // Invariants:
 // 1. A named process that ends is a failure of the node, unless an operator's signal explains it.
+//    A clean exit is a departure if the node was told to leave, or if the timeline waits for it.
 // 2. `first-start` is atomic: it counts as done only when all that it wrote is durable, and each
 //    attempt begins with an empty data directory.
 // 3. A named process has ended only when its process group has, so that a wrapper script takes its
@@ -27,9 +28,11 @@ namespace rejoin::sim::real {
 
 class Supervisor final : public Operable {
  public:
+  using Request = std::function<void(const std::shared_ptr<Errand>& errand)>;
   // `readiness`: the stage of the processes while nobody stops them.
-  Supervisor(GuestNode& node, std::function<Stage()> readiness)
-      : node_(node), readiness_(std::move(readiness)) {}
+  // `send_leave` sends the request of `leave`, within an event of the node.
+  Supervisor(GuestNode& node, std::function<Stage()> readiness, Request send_leave = {})
+      : node_(node), readiness_(std::move(readiness)), send_leave_(std::move(send_leave)) {}
   ~Supervisor() { forget(); }
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
@@ -59,6 +62,7 @@ class Supervisor final : public Operable {
   [[nodiscard]] int stops() const override { return stops_; }
   void stop(const std::string& signal) override;
   void install(const std::string& process, const std::string& program) override;
+  void leave(const std::shared_ptr<Errand>& errand) override;
 
  private:
   struct Signal {
@@ -91,6 +95,9 @@ class Supervisor final : public Operable {
   [[nodiscard]] bool start(const std::string& name);
   [[nodiscard]] std::map<std::string, std::string> commands() const;
   void on_service_exit(const std::string& name, int status);
+  [[nodiscard]] bool may_depart() const;
+  void on_departure(const std::string& name);
+  void halt_when_idle();
   void await_group(const std::string& name);
   void restart_if_due(const std::string& name);
   [[nodiscard]] std::vector<int> members_of(int group) const;
@@ -99,6 +106,7 @@ class Supervisor final : public Operable {
 
   GuestNode& node_;
   const std::function<Stage()> readiness_;
+  const Request send_leave_;
   std::function<void(bool)> launched_;
   std::map<std::string, Service> services_;
   std::vector<EarlySignal> early_signals_;
@@ -109,6 +117,7 @@ class Supervisor final : public Operable {
   std::string last_probe_;
   int leading_group_ = 0;
   int stops_ = 0;
+  int looks_before_halt_ = 0;
 };
 
 }  // namespace rejoin::sim::real

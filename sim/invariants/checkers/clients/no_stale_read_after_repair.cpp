@@ -5,6 +5,7 @@
 
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
+#include "sim/invariants/reads/repair_claims.hpp"
 #include "sim/invariants/world/catch_up_targets.hpp"
 
 namespace rejoin::sim::invariants::no_stale_read_after_repair {
@@ -54,7 +55,21 @@ class NoStaleReadAfterRepair final : public Invariant {
     }
   }
 
+  void at_end(const World& /*world*/, MonotonicTime /*at*/, std::uint64_t /*event*/) override {
+    const RepairClaims* const claims = aftermath().repair_claims;
+    if (claims == nullptr) return;
+    count_judgement(claims->judged());
+    for (const Finding& each : claims->findings())
+      report(each.subject.until->at, each.subject.until->event, each);
+  }
+
   [[nodiscard]] std::string why_vacuous() const override {
+    if (const RepairClaims* const claims = aftermath().repair_claims) {
+      return claims->knows_owners()
+                 ? "no node started after an acknowledged write, passed `repaired`, and answered a "
+                   "direct read"
+                 : "only `not-owner` or `owners` can show which keys a node must have";
+    }
     return "no node answered reads of a partition that it had reported repaired";
   }
 
@@ -178,7 +193,10 @@ class NoStaleReadAfterRepair final : public Invariant {
     "repair, the data must be as fresh as the latest of three times: the start of the process, the "
     "node's admission to the cluster, and the time that the node reports. A report remains in "
     "force until the process ends or the node stops owning the partition. A Raft follower need "
-    "only be as fresh as the commit index that its leader sent it, which may have been delayed.",
+    "only be as fresh as the commit index that its leader sent it, which may have been delayed. "
+    "In an external system, `cluster.system.repaired` says how a node claims a repair. rejoin then "
+    "reads its keys at once, "
+    "and those that it has owned since the claim must be as fresh as the start of its process.",
     {.example = "versions: hlc\n"
                 "sync: rejoin-sync\n"
                 "timeline:\n"
@@ -189,7 +207,7 @@ class NoStaleReadAfterRepair final : public Invariant {
                 "check: [no-stale-read-after-repair]",
      .blind_spot = "stale reads before the repair completes, or missed writes that were made after "
                    "it began"},
-    false, {}, {.is_main = true});
+    false, {}, {.is_main = true, .reads_claims = true});
 
 }  // namespace
 

@@ -337,7 +337,10 @@ class ReplicasConverge final : public ReplicaInvariant {
     "and the strategy "
     "does not guarantee acknowledged-writes-survive for the run, a loss on which all replicas "
     "agree is reported as uncovered instead. For unmodified programs, each written key is read "
-    "directly at each live replica, until they agree or limits.settle has passed.",
+    "directly at each live replica, until they agree or limits.settle has passed. "
+    "If an external system has `cluster.replication`, its running owners must agree, be ready, and "
+    "be that many. "
+    "Without `not-owner` answers or `owners`, the check only counts the current copies.",
     {.example = "versions: hlc\n"
                 "sync: merkle\n"
                 "check: [replicas-converge]",

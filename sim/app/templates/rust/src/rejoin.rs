@@ -103,6 +103,8 @@ pub enum Answer<'a> {
     Refused,
     /// Redirect the client to this node.
     Ask(u32),
+    /// Like `Refused`, because this node does not own the key.
+    NotOwner,
 }
 
 /// A node's interface to its simulated machine.
@@ -165,6 +167,7 @@ impl Machine {
             Answer::NotFound => (3, "", 0),
             Answer::Refused => (4, "", 0),
             Answer::Ask(node) => (5, "", node),
+            Answer::NotOwner => (6, "", 0),
         };
         let request = RawRequest::of(ticket);
         (self.raw().answer)(self.0, &request, result, Text::of(value.as_bytes()), node);

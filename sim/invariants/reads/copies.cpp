@@ -1,0 +1,188 @@
+#include "sim/invariants/reads/copies.hpp"
+
+#include <algorithm>
+
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim {
+
+namespace key_copies {
+namespace {
+
+bool agree(const Operation& a, const Operation& b) {
+  return a.result == b.result && a.value == b.value;
+}
+
+class Assessment {
+ public:
+  Assessment(const Key& key, const CopyReads& reads, const ReplicaCensus& census,
+             const World& world)
+      : key_(key), reads_(reads), census_(census), world_(world) {}
+
+  KeyState run() {
+    for (const CopyRead& each : reads_) {
+      if (each.disowns && census_.copies != 0) continue;
+      is_answered_read(each.read) ? out_.answers.push_back(&each.read)
+                                  : out_.unread.push_back(&each);
+    }
+    find_best();
+    find_fate();
+    if (census_.copies == 0) {
+      compare_replicas();
+    } else {
+      census_.knows_owners ? compare_owners() : count_copies();
+    }
+    return std::move(out_);
+  }
+
+ private:
+  void find_best() {
+    for (const Operation* const read : out_.answers) {
+      if (write_missed_by(*read, world_) != nullptr) continue;
+      const auto alike = static_cast<std::size_t>(std::ranges::count_if(
+          out_.answers, [read](const Operation* other) { return agree(*read, *other); }));
+      if (alike <= best_copies_) continue;
+      out_.best = read;
+      best_copies_ = alike;
+    }
+  }
+
+  // As in Durability::is_served, the cluster has moved on if half the owners serve the key.
+  void find_fate() {
+    if (out_.best != nullptr) return;
+    const Operation* const missed = out_.answers.empty()
+                                        ? world_.missed_write(key_, {}, kForever)
+                                        : write_missed_by(*out_.answers.front(), world_);
+    if (missed == nullptr) return;
+    const std::size_t owners =
+        census_.copies == 0 ? reads_.size() + census_.down.size() : census_.copies;
+    const std::size_t serving = census_.knows_owners ? out_.answers.size() : needed();
+    const bool is_lost = !out_.answers.empty() && out_.unread.empty() && 2 * serving >= owners;
+    out_.fate = {is_lost ? WriteFate::State::lost : WriteFate::State::unavailable, missed};
+  }
+
+  void find_wrong() {
+    for (const Operation* const read : out_.answers) {
+      if (out_.best == nullptr || !agree(*read, *out_.best)) out_.wrong.push_back(read);
+    }
+  }
+
+  void compare_replicas() {
+    for (const CopyRead* const each : out_.unread) {
+      if (each->read.result == ResultKind::none && out_.undecided_by == nullptr)
+        out_.undecided_by = each;
+    }
+    out_.is_compared = out_.answers.size() >= 2;
+    if (out_.is_compared) find_wrong();
+    out_.is_settled = best_copies_ == reads_.size();
+  }
+
+  void compare_owners() {
+    out_.is_compared = !out_.answers.empty() || needed() != 0;
+    if (out_.answers.size() >= 2 || census_.down.empty()) find_wrong();
+    for (const CopyRead* const each : out_.unread) {
+      if (can_blame(*each)) {
+        out_.defects.push_back({"never-ready", each->read.via, unread_text(*each)});
+      } else if (out_.undecided_by == nullptr) {
+        out_.undecided_by = each;
+      }
+    }
+    compare_lists();
+    if (out_.defects.empty() && out_.answers.size() + out_.unread.size() < needed())
+      add_shortage("too-few-owners", "answered as owners of", out_.answers.size());
+    out_.is_settled =
+        !out_.diverges() && out_.unread.empty() && best_copies_ == out_.answers.size();
+  }
+
+  void compare_lists() {
+    const CopyRead* first = nullptr;
+    std::vector<NodeId> owners;
+    for (const CopyRead& each : reads_) {
+      if (!each.owners || census_.has_faults) continue;
+      if (first == nullptr) {
+        first = &each;
+        owners = *each.owners;
+      }
+      if (std::ranges::is_permutation(owners, *each.owners)) continue;
+      out_.defects.push_back({"owners-differ",
+                              {},
+                              to_name(first->read.via) + " lists " + names(owners) +
+                                  " as the owners of " + key_ + ", but " + to_name(each.read.via) +
+                                  " lists " + names(*each.owners)});
+      return;
+    }
+    for (const CopyRead& each : reads_) {
+      if (!each.disowns || std::ranges::count(owners, each.read.via) == 0) continue;
+      out_.defects.push_back({"disowned", each.read.via,
+                              to_name(each.read.via) + " is listed as an owner of " + key_ +
+                                  ", but answers that it is none"});
+    }
+  }
+
+  void count_copies() {
+    out_.is_compared = needed() != 0;
+    out_.is_settled = best_copies_ >= needed() && (out_.best != nullptr || reads_.empty());
+    if (best_copies_ >= needed()) return;
+    for (const CopyRead* const each : out_.unread) {
+      if (!can_blame(*each)) out_.undecided_by = each;
+    }
+    if (out_.undecided_by == nullptr)
+      add_shortage("too-few-copies", "returned the same current version of", best_copies_);
+  }
+
+  void add_shortage(const char* code, const std::string& did, std::size_t count) {
+    out_.defects.push_back({code,
+                            {},
+                            count_text(count, "node") + ' ' + did + ' ' + key_ +
+                                ", but `cluster.replication` needs " + std::to_string(needed())});
+  }
+
+  // A member that is down may still be an owner.
+  [[nodiscard]] std::size_t needed() const {
+    const auto may_own = [this](NodeId node) {
+      return std::ranges::any_of(reads_, [node](const CopyRead& each) {
+        return !each.owners || std::ranges::count(*each.owners, node) != 0;
+      });
+    };
+    const auto absent = static_cast<std::size_t>(std::ranges::count_if(census_.down, may_own));
+    return std::min(reads_.size(), census_.copies - std::min<std::size_t>(census_.copies, absent));
+  }
+
+  [[nodiscard]] bool can_blame(const CopyRead& copy) const {
+    return census_.down.empty() && !census_.has_faults && !copy.is_unusable;
+  }
+  [[nodiscard]] static std::string names(const std::vector<NodeId>& nodes) {
+    return nodes.empty() ? "no node" : list_text(nodes);
+  }
+
+  const Key& key_;
+  const CopyReads& reads_;
+  const ReplicaCensus& census_;
+  const World& world_;
+  KeyState out_;
+  std::size_t best_copies_ = 0;
+};
+
+}  // namespace
+}  // namespace key_copies
+
+KeyState state_of_key(const Key& key, const CopyReads& reads, const ReplicaCensus& census,
+                      const World& world) {
+  return key_copies::Assessment(key, reads, census, world).run();
+}
+
+const Operation* write_missed_by(const Operation& read, const World& world) {
+  return world.missed_write(read.key, read.observed, kForever);
+}
+
+std::string unread_text(const CopyRead& copy) {
+  const std::string node = to_name(copy.read.via);
+  const std::string subject = copy.is_unusable
+                                  ? "rejoin's client rejected the response of " + node + " to"
+                              : copy.read.result == ResultKind::none ? node + " did not answer"
+                                                                     : node + " refused";
+  return subject + " a direct read of " + copy.read.key +
+         (copy.why.empty() ? "" : " (" + copy.why + ')');
+}
+
+}  // namespace rejoin::sim

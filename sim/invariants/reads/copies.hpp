@@ -1,0 +1,72 @@
+// The meaning of the answers that running nodes gave to direct reads of one key.
+//
+// Invariants:
+// 1. Without a number of copies, every node owns every key, and one that refuses is left out.
+// 2. If owners can be told from other nodes, a node counts as one unless it disowns the key, or no
+//    list of owners has it. All owners must agree, and there must be enough of them.
+// 3. Otherwise enough nodes must return the same current version, and the others do not count.
+// 4. A node that gives no answer is blamed only if all members are up and no fault is in force.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/invariants/world.hpp"
+
+namespace rejoin::sim {
+
+struct CopyRead {
+  Operation read{};  // It may have been refused, or have timed out.
+  bool disowns = false;
+  std::optional<std::vector<NodeId>> owners{};  // its reply to `owners`
+  std::string why{};                            // it refused the read
+  bool is_unusable = false;                     // Our client could not use its response.
+};
+using CopyReads = std::vector<CopyRead>;
+
+struct ReplicaCensus {
+  std::uint32_t copies = 0;    // of a key, and at most the members; 0 if every node has one
+  std::vector<NodeId> down{};  // members
+  bool knows_owners = true;
+  bool has_faults = false;
+};
+
+struct ReplicaReads {
+  std::map<Key, CopyReads> by_key{};
+  // How long the keys that never settled were read again. None if all did.
+  std::optional<Duration> waited{};
+  ReplicaCensus census{};
+};
+
+// It points into the reads, and into the world.
+struct KeyState {
+  // A violation other than a wrong copy.
+  struct Defect {
+    std::string code;
+    NodeId node;
+    std::string says;  // a clause
+  };
+  std::vector<const Operation*> answers{};  // of the owners
+  std::vector<const CopyRead*> unread{};    // the other owners
+  // The most common of the answers that miss no acknowledged write. Null if all miss one.
+  const Operation* best = nullptr;
+  std::vector<const Operation*> wrong{};
+  std::vector<Defect> defects{};
+  const CopyRead* undecided_by = nullptr;  // Convergence is unknown without its answer.
+  bool is_compared = false;
+  bool is_settled = false;  // No later read could show a better state.
+  WriteFate fate{};
+
+  [[nodiscard]] bool diverges() const { return !wrong.empty() || !defects.empty(); }
+};
+
+[[nodiscard]] KeyState state_of_key(const Key& key, const CopyReads& reads,
+                                    const ReplicaCensus& census, const World& world);
+// The acknowledged write that an answer is older than, or null.
+[[nodiscard]] const Operation* write_missed_by(const Operation& read, const World& world);
+// `node-3 refused a direct read of key-1 (503 Service Unavailable)`
+[[nodiscard]] std::string unread_text(const CopyRead& copy);
+
+}  // namespace rejoin::sim

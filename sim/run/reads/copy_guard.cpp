@@ -1,0 +1,106 @@
+#include "sim/run/reads/copy_guard.hpp"
+
+#include <algorithm>
+
+#include "sim/invariants/evidence.hpp"
+#include "sim/run/reads/replica_reader.hpp"
+
+namespace rejoin::sim {
+
+void CopyGuard::await(const std::vector<NodeId>& victims, const Done& done) {
+  requests_.push_back({victims, done, prober_.now() + kPatience});
+  if (requests_.size() == 1) prober_.after(0ns, [this] { look(); });
+}
+
+void CopyGuard::on_agreement() {
+  for (const auto& [key, history] : prober_.world().keys())
+    agreed_[key] = history.acknowledged.size();
+}
+
+bool CopyGuard::is_node_leaving() const {
+  return std::ranges::any_of(departures_, [this](const Injection& each) {
+    return done_by(each, prober_.kernel()) < each.touched;
+  });
+}
+
+void CopyGuard::look() {
+  const World& world = prober_.world();
+  if (is_node_leaving()) return retry(100ms, "another node was still leaving");
+  unproven_ = keys_to_read(world);
+  std::erase_if(unproven_, [this](const Key& key) { return is_proven(key); });
+  if (!unproven_.empty()) return check_next();
+  world.open_operations() == 0 ? finish({}) : retry(5ms, "clients always had an operation open");
+}
+
+void CopyGuard::check_next() {
+  if (unproven_.empty()) {
+    if (std::exchange(is_outdated_, false)) proofs_.clear();
+    const bool is_late = prober_.now() >= requests_.front().deadline;
+    return is_late ? finish("keys changed faster than they could be read")
+                   : prober_.after(0ns, [this] { look(); });
+  }
+  std::vector<NodeId> others = prober_.replicas();
+  std::erase_if(others, [this](NodeId node) { return is_victim(node); });
+  prober_.read_key(unproven_.back(), others, [this](const CopyReads& reads) {
+    const Key key = unproven_.back();
+    unproven_.pop_back();
+    prove(key, reads)
+        ? check_next()
+        : retry(500ms, "direct reads did not show the last change of " + key + " on other nodes");
+  });
+}
+
+bool CopyGuard::is_proven(const Key& key) const {
+  const World& world = prober_.world();
+  const std::size_t acknowledged = world.history_of(key)->acknowledged.size();
+  const auto proof = proofs_.find(key);
+  if (proof == proofs_.end()) return acknowledged == 0;
+  const ShadowNode& holder = world.node(proof->second.holder);
+  return proof->second.acknowledged == acknowledged && holder.up &&
+         holder.starts == proof->second.starts;
+}
+
+bool CopyGuard::prove(const Key& key, const CopyReads& reads) {
+  const World& world = prober_.world();
+  const std::size_t acknowledged = world.history_of(key)->acknowledged.size();
+  const auto is_current = [&world](const CopyRead& each) {
+    return is_answered_read(each.read) && write_missed_by(each.read, world) == nullptr;
+  };
+  auto holder = std::ranges::find_if(reads, [&](const CopyRead& each) {
+    return is_current(each) && each.read.result == ResultKind::value;
+  });
+  if (holder == reads.end()) {
+    const bool have_all_answered =
+        std::ranges::all_of(prober_.census().down,
+                            [this](NodeId node) { return is_victim(node); }) &&
+        std::ranges::all_of(reads,
+                            [&](const CopyRead& each) { return each.disowns || is_current(each); });
+    if (have_all_answered || agreed_[key] == acknowledged)
+      holder = std::ranges::find_if(reads, is_current);
+  }
+  if (holder == reads.end()) return false;
+  proofs_[key] = {acknowledged, holder->read.via, world.node(holder->read.via).starts};
+  return true;
+}
+
+bool CopyGuard::is_victim(NodeId node) const {
+  return std::ranges::count(requests_.front().victims, node) != 0;
+}
+
+void CopyGuard::retry(Duration delay, const std::string& obstacle) {
+  // A holder may hand a key over to the victim during a longer wait.
+  if (delay >= 100ms) is_outdated_ = true;
+  prober_.now() >= requests_.front().deadline ? finish(obstacle)
+                                              : prober_.after(delay, [this] { look(); });
+}
+
+void CopyGuard::finish(const std::string& obstacle) {
+  const Done done = requests_.front().done;
+  requests_.pop_front();
+  proofs_.clear();
+  is_outdated_ = false;
+  if (!requests_.empty()) prober_.after(1ms, [this] { look(); });
+  done(obstacle);
+}
+
+}  // namespace rejoin::sim

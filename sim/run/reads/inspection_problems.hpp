@@ -1,0 +1,18 @@
+// Rejects the settings and steps that need more of an external system than its file describes.
+#pragma once
+
+#include <vector>
+
+#include "sim/run/validate/check.hpp"
+
+namespace rejoin::sim {
+
+[[nodiscard]] std::vector<Complaint> inspection_problems(const Schedule& schedule);
+[[nodiscard]] std::vector<Complaint> inspection_problems(const Schedule& schedule,
+                                                         const Step& step);
+
+// Whether direct reads can show all data of the run, which they cannot for counters, sets or
+// models.
+[[nodiscard]] bool can_inspect(const Schedule& schedule);
+
+}  // namespace rejoin::sim

@@ -1,0 +1,71 @@
+// Everything that a run learns about an external system by asking its nodes directly.
+//
+// Requests change the course of a run. So unless the schedule uses sharding, claims or rounds, the
+// first one comes in the recovery phase.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+
+#include "sim/run/observers/observer.hpp"
+#include "sim/run/reads/copy_guard.hpp"
+#include "sim/run/reads/return_watch.hpp"
+
+namespace rejoin::sim {
+
+class Inspector final : public RunObserver {
+ public:
+  Inspector(ClusterSlot& cluster, Kernel& kernel, const World& world,
+            const std::function<bool()>& has_faults);
+
+  [[nodiscard]] FactSet interests() const override;
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
+  void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
+  void on_control(std::uint64_t id) { prober_.on_control(id); }
+  void on_recovery();
+
+  // Asks who owns the keys now. The most common reply counts.
+  void find_owners(std::vector<Key> keys, const std::function<void()>& done);
+  [[nodiscard]] const std::map<Key, std::vector<NodeId>>& owners() const { return owners_; }
+  [[nodiscard]] CopyGuard& guard() { return guard_; }
+
+  // Waits until the replicas agree, for at most limits.settle. `is_violated` says that the cluster
+  // is healthy, and that the last reads violate an invariant of `check`.
+  void converge(const std::function<void(bool is_violated)>& done);
+  // Whether the run has to end with `converge`.
+  [[nodiscard]] bool has_final_check() const { return checks_replicas() || checks_claims_; }
+  // Those of the last `converge`. Null if no invariant goes by them.
+  [[nodiscard]] const ReplicaReads* reads() const { return checks_replicas() ? &reads_ : nullptr; }
+  [[nodiscard]] const RepairClaims* claims() const { return checks_claims_ ? &claims_ : nullptr; }
+  // Whether a claim has turned out to be false.
+  [[nodiscard]] bool has_false_claim() const { return has_false_claim_; }
+
+  // `is_complete` says that the run has ended with `converge`.
+  void add_warnings(RunRecord& record, bool is_complete) const;
+
+ private:
+  [[nodiscard]] bool checks_replicas() const { return checks_loss_ || checks_agreement_; }
+  [[nodiscard]] bool may_converge() const;
+  [[nodiscard]] bool is_violated() const;
+  void witness(const CopyReads& reads);
+  void warn_of_weak_checks(RunRecord& record) const;
+
+  ClusterSlot& cluster_;
+  const Schedule& schedule_;
+  Prober prober_;
+  RepairClaims claims_;
+  ReturnWatch returns_{prober_, claims_};
+  CopyGuard guard_{prober_};
+  bool checks_loss_ = false;
+  bool checks_agreement_ = false;
+  bool checks_claims_ = false;
+  bool watches_returns_ = false;
+  bool has_false_claim_ = false;
+  MonotonicTime last_stop_{};
+  ReplicaReads reads_;
+  std::vector<MonotonicTime> timeouts_;  // of `converge`
+  std::map<Key, std::vector<NodeId>> owners_;
+};
+
+}  // namespace rejoin::sim
