@@ -229,6 +229,10 @@ Flags declare_flags() {
           Flag{"--consistency", "MODEL",
                "With --program: the promise to check, linearizable or eventual", "linearizable"}
               .with_choices({"linearizable", "eventual"}),
+          Flag{"--set", "PATH=VALUE",
+               "With --program: a value of the scenario, such as cluster.nodes=5 or a request that "
+               "cannot be detected"}
+              .repeatable(),
           Flag{"--system", "NAME",
                "Copy an example cluster into DIR (default: NAME), and say what it needs: " +
                    join_words(example_system_names(), "or")}
@@ -236,7 +240,7 @@ Flags declare_flags() {
 }
 
 Action read_flags(Args& args) {
-  if (!args.has("--program")) args.forbid({"--consistency"}, "needs --program");
+  if (!args.has("--program")) args.forbid({"--consistency", "--set"}, "needs --program");
   if (args.has("--system")) return read_system_flag(args);
   const std::string name = args.text("--lang");
   const Language* const language = find_language(name);
@@ -251,7 +255,8 @@ Action read_flags(Args& args) {
     return std::bind_front(init_program, args.text("--program"), args.text("DIR"),
                            args.choice("--consistency") == "eventual"
                                ? PromisedConsistency::eventual
-                               : PromisedConsistency::linearizable);
+                               : PromisedConsistency::linearizable,
+                           read_overrides(args));
   }
   const std::string directory = args.text("DIR");
   if (directory.empty())
@@ -280,16 +285,22 @@ const bool kRegistered = Commands::add(
                 "three nodes, and a CI workflow that searches it for failures. Replace the store "
                 "with your own system. With --program, only a scenario is written: `rejoin` runs "
                 "your server for a few seconds of virtual time, reports what it does, and detects "
-                "its requests, its readiness check and its time to start. Existing files are never "
+                "its requests, its readiness check and its time to start. It tries each request "
+                "that --set gives, and names those that are missing. Existing files are never "
                 "overwritten.",
      .examples = {{"init my-store", "Create a store in Python."},
                   {"init --lang rust my-store",
                    "Create it in Rust; `fuzz scenario.yaml` finds its bug."},
                   {"init --program \"./server --port 8080\"",
                    "Write scenario.yaml for an unmodified server."},
+                  {"init --program \"./server {peers}\" --consistency eventual --set "
+                   "cluster.nodes=5 --set cluster.replication=3",
+                   "Do that for a sharded store."},
                   {"init --strategy my-sync", "Create a sync strategy, and a comparison for it."},
                   {"init --system redis-cluster", "Start from the example of Redis Cluster."}},
      .exits = {{ExitStatus::as_expected, "The files were written."},
+               {ExitStatus::not_as_expected,
+                "The scenario was written, but a request of --set failed."},
                {ExitStatus::bad_input,
                 "Invalid input, the program is not a server, or the directory is not writable; "
                 "nothing was written."}},

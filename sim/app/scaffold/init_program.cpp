@@ -8,6 +8,7 @@
 #include <range/v3/view/take.hpp>
 #include <vector>
 
+#include "model/text/listing.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
@@ -61,10 +62,42 @@ std::string processes_text(const ProgramLook& look) {
   return all == 1 ? out.front() : reports::counted_of(all, "process") + ": " + shortened(out);
 }
 
-void print_look(const std::string& program, const ProgramLook& look,
+void add_requests(const TrialRuns& trials, const ProgramLook& look, const ProgramScenario& scenario,
+                  reports::Page& page) {
+  reports::Table table{.columns = {{}, {}, {}}, .rows = {}};
+  for (const std::string& key : request_keys()) {
+    if (!look.keys.contains(key)) continue;
+    const bool is_given = !trials.given(key).empty();
+    const bool is_tried =
+        look.stores_values || key == "ready" || (key == "write" && look.failures.contains("read"));
+    const char* const state = look.failures.contains(key) ? "FAILED"
+                              : key == "notices-after"    ? (is_given ? "given" : "measured")
+                              : !is_given                 ? "found"
+                              : is_tried                  ? "works"
+                                                          : "not tried";
+    table.rows.push_back({{key}, {state}, {look.keys.at(key)}});
+  }
+  page.table(table);
+  page.blank();
+  for (const auto& [key, how] : look.failures)
+    page.paragraph('`' + key + "` failed: " + how, 0, 2, reports::Paint::warn);
+  if (!look.stores_values && look.failures.empty())
+    page.paragraph("No common request stored a value.");
+  if (!scenario.untolerated.empty())
+    page.paragraph("Not in `tolerates`, and so not tested: " + join(scenario.untolerated) + '.');
+  if (!scenario.missing.empty())
+    page.section("Missing (add them to the file, or give them to init)");
+  for (const MissingKey& each : scenario.missing) {
+    page.verbatim("--set " + shell_word("cluster.system." + each.key + '=' + each.example), 2,
+                  reports::Paint::strong);
+    page.paragraph("Without it, " + each.consequence + '.', 6);
+  }
+}
+
+void print_look(const TrialRuns& trials, const ProgramLook& look, const ProgramScenario& scenario,
                 PromisedConsistency consistency, const std::string& file) {
   reports::Page page(report_width(), wants_colour());
-  page.paragraph("`" + program + "` ran for " + std::to_string(look.watched / 1s) +
+  page.paragraph("`" + trials.given("program") + "` ran for " + std::to_string(look.watched / 1s) +
                  " s of virtual time on " +
                  (look.nodes == 1 ? "one node" : std::to_string(look.nodes) + " nodes") +
                  ". Observed on node-1:");
@@ -86,25 +119,16 @@ void print_look(const std::string& program, const ProgramLook& look,
   }
   page.table(table);
   page.blank();
-  if (look.forms.write.empty()) {
+  add_requests(trials, look, scenario, page);
+  if (look.reads_alone && consistency == PromisedConsistency::linearizable) {
+    page.blank();
     page.paragraph(
-        "No common request stored a value, so " + file +
-        " only restarts the program. Its comments show where to add read and write requests.");
-  } else {
-    page.paragraph("`" + look.forms.read + "` returned the value stored by `" + look.forms.write +
-                   "`, so " + file + " uses these requests. " +
-                   (look.forms.remove.empty() ? "No common request deleted a key. "
-                                              : "`" + look.forms.remove + "` deletes a key. ") +
-                   "The readiness check is `" + look.forms.ready +
-                   "`, and the program served within " + to_text(look.start_time) + ".");
-    if (look.reads_alone && consistency == PromisedConsistency::linearizable) {
-      page.paragraph(
-          "The scenario checks linearizability, but nodes answer reads while they are cut off. "
-          "If your replicas may lag behind, use --consistency eventual instead.");
-    }
+        "The scenario checks linearizability, but nodes answer reads while they are cut off. "
+        "If your replicas may lag behind, use --consistency eventual instead.");
   }
   if (!look.inexact.empty()) page.paragraph("A replay may differ: " + look.inexact);
-  page.section("Try next");
+  page.section(look.stores_values && look.failures.empty() ? "Try next"
+                                                           : "Correct " + file + ", and then try");
   const auto suggest = [&](const std::string& words, std::string_view what) {
     page.verbatim(program_words() + " " + words, 2, reports::Paint::strong);
     page.paragraph(what, 6);
@@ -118,7 +142,8 @@ void print_look(const std::string& program, const ProgramLook& look,
 }  // namespace
 
 ExitStatus init_program(const std::string& program, const std::string& folder,
-                        PromisedConsistency consistency) {
+                        PromisedConsistency consistency,
+                        const std::vector<sim::Override>& overrides) {
   namespace fs = std::filesystem;
   const fs::path file = fs::path(folder) / "scenario.yaml";
   std::error_code error;
@@ -130,19 +155,22 @@ ExitStatus init_program(const std::string& program, const std::string& folder,
   if (program.find_first_not_of(" \t") == std::string::npos) {
     return fail_with(error_text("--program is empty", "--program \"./server --port 8080\""));
   }
-  const auto look = look_at_program(program);
+  const auto trials = TrialRuns::of(program, overrides);
+  if (!trials) return fail_with(trials.error());
+  const auto look = look_at_program(*trials);
   if (!look) return fail_with(look.error());
   NewFiles files;
   const fs::path own = folder.empty() ? "." : folder;
   error = files.make_folder(own);
   const std::string back = error ? "." : fs::relative(".", own, error).string();
-  if (!error) error = files.write(file, program_scenario(program, *look, consistency, back));
+  const ProgramScenario scenario = program_scenario(*trials, *look, consistency, back);
+  if (!error) error = files.write(file, scenario.text);
   if (error) {
     return fail_with(error_text("cannot write `" + file.string() + "`: " + error.message()));
   }
   files.keep();
-  print_look(program, *look, consistency, file.string());
-  return ExitStatus::as_expected;
+  print_look(*trials, *look, scenario, consistency, file.string());
+  return look->failures.empty() ? ExitStatus::as_expected : ExitStatus::not_as_expected;
 }
 
 }  // namespace rejoin::app

@@ -10,6 +10,7 @@ namespace rejoin::app {
 
 // `folder`: where scenario.yaml goes; empty: the current one.
 [[nodiscard]] ExitStatus init_program(const std::string& program, const std::string& folder,
-                                      PromisedConsistency consistency);
+                                      PromisedConsistency consistency,
+                                      const std::vector<sim::Override>& overrides);
 
 }  // namespace rejoin::app

@@ -3,177 +3,196 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "model/text/listing.hpp"
+#include "model/text/printable.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/scenario/format/print.hpp"
+#include "sim/scenario/nemesis/tolerances.hpp"
 
 namespace rejoin::app {
 
 namespace program_text {
 namespace {
 
-// A line is left out if one of its @NAMES@ is empty.
-constexpr const char* kLoad =
-    R"(  - { label: long-values, at: @START@, workload: { keys: long-1..long-8, for: 10s, think: 200ms..1s, mix: { write: 100% }, value-size: 1KiB..@SIZE@ }, background: true }
-  # With few keys, operations overlap.
-  # @MANY@
-  - label: load
-    at: @START@
-    workload:
-      keys: @KEYS@
-      for: 10s
-      clients: 2
-      mix: { @MIX@ }
-      think: { pick: [@THINK@] }
-)";
-
-constexpr const char* kFinalReads =
-    R"(  - { label: read-only, read: @KEYS@ }
-  - { label: read-long, read: long-1..long-8 } # of up to @SIZE@
-)";
-
-constexpr const char* kOutages =
-    R"(  # node-3 goes down, misses changes and comes back. Every replica is checked at the end.
-  - { label: T0, after: 1s, write: rejoin-1..rejoin-6 }
-  - { label: T1, after: 1s, crash: node-3 }
-  - { label: T2, write: { keys: rejoin-5..rejoin-10, via: node-1 } }
-  - { label: T3, @CHANGE@: { keys: rejoin-1..rejoin-2, via: node-2 } }
-  - { label: away, after: { pick: [0s, 8s, 70s] }, wait: true }
-  # In some seeds, the others get enough values of @SIZE@ to compact or trim their logs.
-  - { label: churn, workload: { keys: long-1..long-2, operations: { pick: [1, 1, 24] }, mix: { write: 100% }, value-size: @SIZE@, via: node-1 } }
-  - { label: T4, after: 2s, restart: node-3 }
-  # Some seeds interrupt its catch-up.
-  - { label: again, after: 1ms, crash-at: { target: node-3, boundary: during-sync, nth: { pick: 1..12 } }, for: 3s, may-miss: true }
-  - { label: T5, after: @SETTLED@, read: { keys: rejoin-1..rejoin-10, via: node-3 } }
-  # A cut is harder to notice than a restart. Both sides take changes.
-  - { label: before-cut, write: cut-1..cut-6 }
-  - { label: cut, after: 1s, partition: [[node-2], [node-1, node-3]] }
-  - { label: inside, write: { keys: cut-5..cut-8, via: node-2 } }
-  - { label: outside, write: { keys: cut-8..cut-10, via: node-1 } }
-  - { label: missed, @CHANGE@: { keys: cut-1..cut-2, via: node-3 } }
-  - { label: heal, after: { pick: [1s, 5s, 70s] }, end: cut }
-)";
-
-constexpr const char* kLastRestart =
-    R"(  # The last restart shows whether the earlier recoveries left sound files.
-  - { label: last, after: { pick: [0s, 3s] }, crash: { pick: [node-1, nodes] }, for: 200ms }
-)";
-
-constexpr const char* kNemesis =
-    R"(# Each seed draws other faults, and another sync latency, processor count and thread timing.
-nemesis:
-  from: @FROM@
-  until: @UNTIL@
-  # Remove what your system does not claim to survive.
-  # There are also clock-skew, disk-errors and corruption.
-  tolerates: [kills, cluster-kills, power-loss, cluster-power-loss,
-    stops, pauses, partitions, delays, slow-disks]
-client: { try-timeout: 1s, timeout: 1s }
-# The time that the system gets to recover at the end.
-limits: { settle: @SETTLE@ }
-)";
-
-// The first port that clients reach, of HTTP if there is one: where the user goes on guessing.
-std::uint16_t likely_port(const ProgramLook& look) {
-  for (const auto& [port, protocol] : look.protocols) {
-    if (protocol == Protocol::http) return port;
-  }
-  return look.protocols.begin()->first;
+// Commands and requests get the quotes in which they read best.
+std::string yaml_of(const sim::Tree& value) {
+  const std::string& text = value.text;
+  if (text.find_first_of(" :") == std::string::npos) return sim::print_flow(value);
+  const bool is_plain = text.find_first_of("\"\\") == std::string::npos;
+  const bool is_one_line = text.find_first_of("'\n\t") == std::string::npos;
+  return !is_plain && is_one_line ? "'" + text + "'" : nlohmann::json(text).dump();
 }
 
-std::string requests_text(const ProgramLook& look) {
-  const RequestForms& forms = look.forms;
-  if (!forms.write.empty()) {
-    std::string out = "    ready: " + quoted(forms.ready) + "\n";
-    if (look.start_time > 10s) out += "    listens-within: " + to_text(3 * look.start_time) + "\n";
-    out += "    read: " + quoted(forms.read) + "\n    write: " + quoted(forms.write) + "\n";
-    out += forms.remove.empty() ? "    # No common request deleted a key. If one does, add "
-                                  "`remove`, and deletes below.\n"
-                                : "    remove: " + quoted(forms.remove) + "\n";
-    if (!forms.value_at.empty()) out += "    value: " + forms.value_at + "\n";
-    if (look.nodes == 1) return out;
-    return out + "    # The replica checks need the request that reads a node's own copy.\n    " +
-           (look.reads_alone ? "" : "# ") + "direct-read: " + quoted(forms.read) + "\n";
-  }
-  const std::uint16_t likely = likely_port(look);
-  if (look.protocols.at(likely) == Protocol::redis) {
-    return fmt::format(
-        R"(    # The program speaks the Redis protocol, but GET did not return what SET had stored.
-    # Fill in the requests, then uncomment them and the workload and check below.
-    # read: "redis :{0} GET {{key}}"
-    # write: "redis :{0} SET {{key}} {{value}}"
-)",
-        likely);
-  }
-  return fmt::format(
-      R"(    # No common request stored a value. Fill in the requests, then uncomment them and the workload
-    # and check below. For protocols other than HTTP and Redis, use client: "python3 ask.py".
-    # read: "GET :{0}/{{key}}"
-    # write: "PUT :{0}/{{key}} {{value}}"
-)",
-      likely);
+sim::Tree list_of(const std::vector<std::string>& names) {
+  sim::Tree out = sim::make_list({});
+  for (const std::string& name : names) out.items.push_back(sim::make_scalar(name));
+  return out;
 }
 
-// All that follows `cluster`.
-std::string test_text(const ProgramLook& look, bool is_eventual) {
-  const bool deletes = !look.forms.remove.empty();
-  const std::string eventual = std::string("check: [acknowledged-writes-survive") +
-                               (look.nodes > 1 ? ", replicas-converge]\n" : "]\n");
-  const std::string linearizable = "check: [linearizable, last-reads-answered]\n";
-  std::string steps = kLoad;
-  if (is_eventual && look.nodes > 1) steps += kOutages;
-  steps += is_eventual ? kLastRestart : kFinalReads;
-  std::string checks =
-      is_eventual
-          ? eventual +
-                "# If every read must return the latest write (--consistency linearizable):\n# " +
-                linearizable
-          : linearizable + "# If replicas may lag behind (--consistency eventual):\n# " + eventual;
-  if (look.forms.write.empty()) {
-    steps = replaced('\n' + steps, "\n  ", "\n  # ").substr(1) +
-            "  - { label: watch, at: 11s, wait: true }\n";
-    checks = "# " + checks;
-  }
-  const std::string reads = is_eventual ? "read: 10%, write: " : "read: 50%, write: ";
-  const int changes = is_eventual ? 90 : 50;
-  return filled_template(
-      "timeline:\n" + steps + kNemesis + checks,
-      {{"@START@", to_text(look.first_step)},
-       {"@FROM@", to_text(look.first_step + 1s)},
-       {"@UNTIL@", to_text(look.first_step + 9s)},
-       {"@SETTLED@", to_text(look.start_time + 3s)},
-       {"@SETTLE@", to_text(std::max<Duration>(70s, 4 * look.start_time))},
-       {"@SIZE@", look.value_size},
-       {"@KEYS@", is_eventual ? "{ pick: [key-1..key-5, key-1..key-100] }" : "key-1..key-5"},
-       {"@MANY@", is_eventual ? "With many, no overwrite hides a lost write." : ""},
-       {"@THINK@", is_eventual ? "5ms..50ms, 20ms..200ms" : "2ms..20ms, 10ms..100ms"},
-       {"@MIX@", reads + (deletes ? fmt::format("{}%, delete: 10%", changes - 10)
-                                  : fmt::format("{}%", changes))},
-       {"@CHANGE@", deletes ? "delete" : "write"}});
+// --set takes precedence.
+sim::Tree& by_default(sim::Tree& map, std::string_view key, const sim::Tree& value) {
+  if (map.find(key) == nullptr) map.set(key, value);
+  return *map.find(key);
 }
+
+class Author {
+ public:
+  Author(const TrialRuns& trials, const ProgramLook& look, bool is_eventual)
+      : trials_(trials), look_(look), is_eventual_(is_eventual), file_(trials.file()) {}
+
+  ProgramScenario write(const std::string& program_folder) {
+    find_missing();
+    out_.text = fmt::format(
+        "# Injects faults while clients read and write, and checks for lost writes and stale {}.\n"
+        "format: 1\nextends: builtin:servers/{}.yaml\n",
+        is_eventual_ ? "replicas" : "reads", is_eventual_ ? "eventual" : "linearizable");
+    write_cluster(program_folder);
+    write_nemesis();
+    if (4 * look_.start_time > 70s)
+      by_default(by_default(file_, "limits", sim::make_map({})), "settle",
+                 sim::make_scalar(to_text(4 * look_.start_time)));
+    by_default(file_, "check", list_of(checks()));
+    for (const char* const key : {"format", "cluster", "nemesis"}) file_.erase(key);
+    for (const sim::Entry& each : file_.entries) line(0, each.key, each.value);
+    return out_;
+  }
+
+ private:
+  [[nodiscard]] bool has(const std::string& key) const { return look_.keys.contains(key); }
+  [[nodiscard]] std::uint32_t copies() const { return trials_.cluster().copies; }
+
+  void line(std::size_t depth, const std::string& key, const sim::Tree& value) {
+    out_.text += std::string(2 * depth, ' ') + key + ": " + yaml_of(value) + '\n';
+  }
+
+  void find_missing() {
+    const std::uint16_t port = look_.likely_port();
+    const bool is_redis = look_.protocols.at(port) == Protocol::redis;
+    const auto need = [&](const char* key, const char* example, const char* consequence) {
+      if (!has(key))
+        out_.missing.push_back({key, replaced(example, "@", std::to_string(port)), consequence});
+    };
+    if (trials_.given("client").empty() && trials_.given("driver").empty()) {
+      need("read", is_redis ? "redis :@ GET {key}" : "GET :@/{key}", "the test cannot run");
+      need("write", is_redis ? "redis :@ SET {key} {value}" : "PUT :@/{key} {value}",
+           "the test cannot run");
+      need("remove", is_redis ? "redis :@ DEL {key}" : "DELETE :@/{key}", "deletes are not tested");
+      if (look_.nodes > 1 && is_eventual_)
+        need("direct-read", "GET :@/local/{key}",
+             "a node that forwards reads can hide a stale copy");
+    }
+    if (look_.nodes > 1 && is_eventual_)
+      need("repaired", "ready", "stale reads after a restart are only measured");
+    if (copies() == 0) return;
+    if (!has("not-owner"))
+      need("owners", "GET :@/owners/{key}",
+           "copies are only counted, unless other nodes answer 421");
+    need("leave", "POST :@/drain", "a node leaves by SIGTERM");
+    need("notices-after", "15s", "outages last from a second to two minutes");
+  }
+
+  void write_cluster(const std::string& program_folder) {
+    out_.text += "cluster:\n";
+    if (look_.nodes == 1)
+      out_.text +=
+          fmt::format("  # For a cluster, pass the peers to your program with {{others:{}}}.\n",
+                      look_.likely_port());
+    for (const sim::Entry& each : file_.find("cluster")->entries) {
+      if (each.key != "system") line(1, each.key, each.value);
+    }
+    if (look_.nodes > 1 && copies() == 0 && is_eventual_)
+      out_.text +=
+          "  # Every node must have every key. If your store is sharded, set `replication`.\n";
+    out_.text += "  system:\n";
+    sim::Tree system = *file_.find("cluster")->find("system");
+    if (program_folder != ".") {
+      const std::string given = trials_.given("folder");
+      system.set("folder",
+                 sim::make_scalar(given.empty()
+                                      ? program_folder
+                                      : (std::filesystem::path(program_folder) / given).string()));
+    }
+    if (look_.start_time > 10s)
+      by_default(system, "listens-within", sim::make_scalar(to_text(3 * look_.start_time)));
+    for (const sim::Entry& each : system.entries) {
+      if (!has(sim::written_name(each.key))) line(2, each.key, each.value);
+    }
+    for (const std::string& key : request_keys()) {
+      if (look_.failures.contains(key))
+        out_.text += "    # FAILED: " + printable(look_.failures.at(key)) + '\n';
+      if (has(key)) line(2, key, by_default(system, key, sim::make_scalar(look_.keys.at(key))));
+    }
+    for (const MissingKey& each : out_.missing) {
+      out_.text += fmt::format("    # MISSING: without `{0}`, {1}.\n    # {0}: {2}\n", each.key,
+                               each.consequence, yaml_of(sim::make_scalar(each.example)));
+    }
+  }
+
+  // Changes of the members are drawn only if something shows that the system is made for them.
+  [[nodiscard]] std::vector<std::string> tolerated() const {
+    std::vector<std::string> out = {
+        "kills",  "cluster-kills", "power-loss", "cluster-power-loss", "stops",
+        "pauses", "partitions",    "delays",     "slow-disks"};
+    if (look_.nodes > 1) out.emplace_back("splits");
+    if (has("leave") || (has("owners") && has("notices-after"))) out.emplace_back("scale-out");
+    if (has("leave")) out.emplace_back("scale-in");
+    if (copies() > 1 && is_eventual_ && has("direct-read")) out.emplace_back("replacements");
+    return out;
+  }
+
+  void write_nemesis() {
+    sim::Tree& nemesis = by_default(file_, "nemesis", sim::make_map({}));
+    if (!nemesis.is_map()) return line(0, "nemesis", nemesis);
+    const sim::Tree classes = by_default(nemesis, "tolerates", list_of(tolerated()));
+    for (const sim::Tolerance& each : sim::tolerances()) {
+      const auto is_it = [&each](const sim::Tree& name) { return same_name(name.text, each.name); };
+      if (std::ranges::none_of(sim::one_or_many(classes), is_it))
+        out_.untolerated.emplace_back(each.name);
+    }
+    out_.text += "nemesis:\n  # Remove the faults that your system does not claim to survive.\n";
+    if (!out_.untolerated.empty())
+      out_.text += "  # There are also: " + join(out_.untolerated) + ".\n";
+    std::string names = yaml_of(classes);
+    if (const std::size_t space = names.find(' ', 64); space != std::string::npos)
+      names.replace(space, 1, "\n    ");
+    out_.text += "  tolerates: " + names + '\n';
+    nemesis.erase("tolerates");
+    if (look_.first_step > 1s)
+      by_default(nemesis, "from", sim::make_scalar(to_text(look_.first_step)));
+    const std::string size = look_.stores_values ? look_.value_size : "100KiB";
+    if (!size.empty()) by_default(nemesis, "value-size", sim::make_scalar(size));
+    if (nemesis.find("value-size") == nullptr)
+      out_.text += "  # The program did not accept values of 4KiB, so there is no `value-size`.\n";
+    for (const sim::Entry& each : nemesis.entries) line(1, each.key, each.value);
+  }
+
+  [[nodiscard]] std::vector<std::string> checks() const {
+    std::vector<std::string> out = {"linearizable", "last-reads-answered"};
+    if (is_eventual_) out = {"acknowledged-writes-survive"};
+    if (look_.nodes > 1 && (is_eventual_ || copies() != 0)) out.emplace_back("replicas-converge");
+    if (!trials_.cluster().system.sharding.repaired.empty())
+      out.emplace_back("no-stale-read-after-repair");
+    return out;
+  }
+
+  const TrialRuns& trials_;
+  const ProgramLook& look_;
+  const bool is_eventual_;
+  sim::Tree file_;
+  ProgramScenario out_;
+};
 
 }  // namespace
 }  // namespace program_text
 
-std::string program_scenario(const std::string& program, const ProgramLook& look,
-                             PromisedConsistency consistency, const std::string& program_folder) {
-  const bool is_eventual = consistency == PromisedConsistency::eventual;
-  const std::string nodes_hint =
-      fmt::format("  # for a cluster, pass the peers to your program with {{others:{}}}",
-                  program_text::likely_port(look));
-  return fmt::format(
-             R"(# Injects faults while clients read and write, and checks for lost writes and {}.
-format: 1
-cluster:
-  nodes: {}{}
-  clients: 2
-  system:
-    program: {}
-)",
-             is_eventual ? "stale replicas" : "stale reads", look.nodes,
-             look.nodes > 1 ? "" : nodes_hint, quoted(program)) +
-         (program_folder == "." ? "" : "    folder: " + quoted(program_folder) + "\n") +
-         program_text::requests_text(look) + program_text::test_text(look, is_eventual);
+ProgramScenario program_scenario(const TrialRuns& trials, const ProgramLook& look,
+                                 PromisedConsistency consistency,
+                                 const std::string& program_folder) {
+  return program_text::Author(trials, look, consistency == PromisedConsistency::eventual)
+      .write(program_folder);
 }
 
 }  // namespace rejoin::app

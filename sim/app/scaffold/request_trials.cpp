@@ -1,0 +1,181 @@
+#include "sim/app/scaffold/request_trials.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "model/system.hpp"
+#include "model/text/excerpt.hpp"
+#include "model/text/listing.hpp"
+#include "model/text/printable.hpp"
+#include "sim/app/cli/commands.hpp"
+#include "sim/hosting/deep_json.hpp"
+
+namespace rejoin::app {
+
+namespace request_trials {
+namespace {
+
+// Each node is likely to be asked, because only a leader or an owner may accept the operation.
+std::string several(std::string_view label, std::string_view operation,
+                    std::string_view pause = "2s") {
+  return fmt::format(
+      "  - {{ label: {}, after: {}, workload: {{ keys: key-1, operations: 12, think: 20ms, mix: {{ "
+      "{}: 100% }} }} }}\n",
+      label, pause, operation);
+}
+
+std::string first_writes() {
+  return several("write", "write", "0s");
+}
+
+// The JSON pointer to a written value, which is empty if that is the whole answer.
+std::optional<std::string> place_of_value(const std::string& answer, const RunRecord& record) {
+  const auto is_written = [&record](const std::string& value) {
+    return std::ranges::any_of(record.history, [&value](const Operation& each) {
+      return each.kind == OperationKind::write && each.value == value;
+    });
+  };
+  if (is_written(answer)) return "";
+  sim::reject_deep_json(answer, "the server");
+  const auto json = nlohmann::json::parse(answer, nullptr, false);
+  if (!json.is_structured()) return std::nullopt;
+  const auto all = json.flatten();
+  for (const auto& item : all.items()) {
+    if (item.value().is_string() && is_written(item.value().get<std::string>())) return item.key();
+  }
+  return std::nullopt;
+}
+
+// Empty if a read has returned a written value. `place` is then where it was in the answer.
+std::string read_failure(const TrialRun& run, std::string& place) {
+  std::string out = run.failure();
+  for (const Operation& each : run.record.history) {
+    if (each.result == ResultKind::not_found)
+      out = "it answered NOT FOUND for a key that had just been written";
+    if (each.result != ResultKind::value) continue;
+    const std::optional<std::string> found = place_of_value(each.value, run.record);
+    place = found.value_or("");
+    if (found) return {};
+    out = "it answered " + printable(excerpt(each.value, "`")) +
+          ", which does not contain the written value";
+  }
+  return run.record.violations.empty() ? out : run.record.violations.front().says;
+}
+
+std::string verdict_failure(const TrialRun& run) {
+  if (!run.error.empty()) return run.error;
+  if (!run.record.violations.empty()) return run.record.violations.front().says;
+  return run.record.verdict == Verdict::pass ? "" : run.record.verdict_says;
+}
+
+std::string try_direct_read(const TrialRuns& trials, const SystemKeys& keys) {
+  std::string steps = first_writes() + "  - { after: 2s, wait: true }\n";
+  for (NodeId node(1); node.value <= trials.cluster().nodes; node = node.next())
+    steps += "  - { read: { key: key-1, direct: true, via: " + to_name(node) + " } }\n";
+  std::string place;
+  const std::string failure = read_failure(trials.ask(keys, steps), place);
+  return place.empty() ? failure
+                       : "its value is at " + place + ", but that of `read` is the whole reply";
+}
+
+std::string try_ownership(const TrialRuns& trials, const SystemKeys& keys) {
+  return verdict_failure(trials.ask(keys, first_writes() + "check: [replicas-converge]\n"));
+}
+
+// A stale read here would be a bug for the search to report, and no mistake in the flags.
+std::string try_repaired(const TrialRuns& trials, const SystemKeys& keys) {
+  const std::string& request = trials.cluster().system.sharding.repaired.request;
+  const TrialRun run =
+      trials.ask(keys, first_writes() +
+                           "  - { stop: node-1, for: 1s }\ncheck: [no-stale-read-after-repair]\n");
+  const auto warning =
+      std::ranges::find(run.record.diagnoses, "repair-not-claimed", &Diagnosis::code);
+  if (warning == run.record.diagnoses.end()) return run.error;
+  SystemKeys as_probe = keys;
+  as_probe["ready"] = request;
+  const std::string reply = request.empty() ? "" : try_ready(trials, as_probe);
+  return warning->says + (reply.empty() ? "" : ": " + reply);
+}
+
+std::string try_leave(const TrialRuns& trials, const SystemKeys& keys) {
+  const std::string last = to_name(NodeId(trials.cluster().nodes));
+  return verdict_failure(trials.ask(keys, first_writes() +
+                                              "  - { label: leave, leave: { target: " + last +
+                                              ", timeout: 1m } }\ncheck: [programs-behave]\n"));
+}
+
+}  // namespace
+}  // namespace request_trials
+
+RequestFailures try_write_and_read(const TrialRuns& trials, SystemKeys& keys) {
+  const std::string writes = request_trials::first_writes();
+  const TrialRun run = trials.ask(keys, writes + request_trials::several("read", "read", "1s"));
+  if (!run.has("write", ResultKind::ok)) {
+    // The reads would hide the client's note on the writes.
+    return {{"write", (trials.given("write").empty() ? run : trials.ask(keys, writes)).failure()}};
+  }
+  std::string place;
+  const std::string failure = request_trials::read_failure(run, place);
+  if (!failure.empty()) return {{"read", failure}};
+  if (keys["value"].empty()) keys["value"] = place;
+  return {};
+}
+
+std::string try_remove(const TrialRuns& trials, const SystemKeys& keys) {
+  using request_trials::several;
+  const TrialRun run = trials.ask(keys, request_trials::first_writes() +
+                                            several("delete", "delete") + several("after", "read"));
+  if (!run.has("delete", ResultKind::ok)) return run.failure();
+  if (run.has("after", ResultKind::not_found)) return {};
+  if (run.has("after", ResultKind::value)) return "it succeeded, but reads still returned a value";
+  return "it succeeded, but a read of the deleted key got " + run.failure() +
+         ", which is not in `not-found`";
+}
+
+std::string try_ready(const TrialRuns& trials, const SystemKeys& keys) {
+  const TrialRun run = trials.ask(keys, request_trials::first_writes());
+  const bool is_ready =
+      run.error.empty() && run.record.reason.code != kSetupFailed &&
+      std::ranges::count(run.record.diagnoses, "not-ready", &Diagnosis::code) == 0;
+  return is_ready ? "" : replaced(run.failure(), "`ready` failed: ", "");
+}
+
+RequestFailures try_sharding(const TrialRuns& trials, SystemKeys& keys) {
+  RequestFailures out;
+  const auto attempt = [&](const char* key,
+                           std::string (*trial)(const TrialRuns&, const SystemKeys&)) {
+    if (trials.given(key).empty()) return;
+    keys[key] = trials.given(key);
+    const std::string failure = trial(trials, keys);
+    if (failure.empty()) return;
+    out[key] = failure;
+    keys.erase(key);
+  };
+  attempt("direct-read", request_trials::try_direct_read);
+  attempt("not-owner", request_trials::try_ownership);
+  attempt("owners", request_trials::try_ownership);
+  attempt("repaired", request_trials::try_repaired);
+  attempt("leave", request_trials::try_leave);
+  return out;
+}
+
+std::optional<Duration> measure_notice(const TrialRuns& trials, const SystemKeys& keys) {
+  constexpr int kSamples = 30;
+  for (const std::string pause : {"500ms", "4s"}) {
+    std::string steps = request_trials::first_writes() + "  - { crash: owner(key-1) }\n";
+    // A fault without any effect shows who the owners are at its time.
+    for (int n = 0; n < kSamples; ++n)
+      steps += "  - { after: " + pause + ", slow-disk: owners(key-1), for: 1ns, may-miss: true }\n";
+    const auto targets = trials.ask(keys, steps).targets;
+    if (targets.empty() || targets.front().second.empty()) break;
+    for (const auto& [at, owners] : targets) {
+      if (!owners.empty() && std::ranges::count(owners, targets.front().second.front()) == 0)
+        return std::chrono::ceil<std::chrono::seconds>(at - targets.front().first);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace rejoin::app
