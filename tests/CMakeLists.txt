@@ -108,6 +108,8 @@ rejoin_test("e2e/cluster: excuses for outages" TIER extended TARGETS rejoin-hunt
   COMMAND python3 -B ${here}/e2e/cluster/service_excuses.py $<TARGET_FILE:rejoin-hunt>)
 rejoin_test("oracles/availability: majority-serves agrees with the client history" TIER extended
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/availability/run.py ${rejoin})
+rejoin_test("oracles/ownership: verdicts on sharded systems follow from their nodes' answers" TIER extended
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/ownership/run.py ${rejoin})
 rejoin_test("e2e/cluster: later faults, limits and expectations hide no failure" TIER extended
   TARGETS rejoin-hunt COMMAND python3 -B ${here}/e2e/cluster/monotonic_verdicts.py $<TARGET_FILE:rejoin-hunt>)
 rejoin_test("e2e/cluster: everything" TIER extended TARGETS rejoin
@@ -248,6 +250,16 @@ if(REJOIN_REAL)
   foreach(subject Waiting Replicas Crashes Searches Computing)
     rejoin_test("e2e/servers: a user's own server, ${subject}" TIER extended TARGETS rejoin
       PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/own_server.py ${rejoin} ${subject})
+  endforeach()
+  rejoin_test("e2e/servers: sharding, owners and claims of repair" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/sharding.py ${rejoin} Ownership Claims Hosted BadInput)
+  rejoin_test("e2e/servers: sharding, departures and guards" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/sharding_members.py ${rejoin})
+  rejoin_test("e2e/servers: sharding, the forms of answers" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/sharding.py ${rejoin} Answers Owners)
+  foreach(subject rounds init)
+    rejoin_test("e2e/servers: sharding, ${subject}" TIER extended TARGETS rejoin
+      COMMAND python3 -B ${here}/e2e/servers/sharding_${subject}.py ${rejoin})
   endforeach()
   rejoin_test("e2e/servers: crash reports of Python, and rejected responses" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/crash_reports.py ${rejoin} Python Responses)

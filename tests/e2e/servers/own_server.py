@@ -81,8 +81,10 @@ class Waiting(Server):
         for consistency in ("linearizable", "eventual"):
             self.call(0, "init", "--program", "python3 server.py slow", "--consistency", consistency, consistency)
             text = (self.folder / consistency / "scenario.yaml").read_text()
-            for line in ('remove: "DELETE :8080/v3/things/{key}"', 'ready: "GET :8080/alive/ping"', "100KiB", "# check:"):
+            for line in ('remove: "DELETE :8080/v3/things/{key}"', 'ready: "GET :8080/alive/ping"', "100KiB",
+                         f"extends: builtin:servers/{consistency}.yaml", "tolerates:", "\ncheck:"):
                 self.assertIn(line, text)
+            self.assertNotIn("timeline:", text)
             self.call(0, "fuzz", f"{consistency}/scenario.yaml", "--runs", 2, "--no-shrink")
         self.assertIn("needs --program", self.call(2, "init", "new", "--consistency", "eventual"))
 

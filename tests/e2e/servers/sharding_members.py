@@ -1,0 +1,142 @@
+"""sharding_members.py REJOIN [CLASS]: nodes of external systems leave, join and lose their disks."""
+
+import unittest
+
+from sharding_support import (
+    CONVERGE, DRAIN, LOAD, PYTHON, SECOND, SURVIVE,
+    Sharded, down, effects, handler, program, scenario, step, warnings,
+)
+
+CLIENT = f"{PYTHON} client.py"
+COMMAND = {"run": CLIENT + " {address} drain"}
+LEAVE = "at: 2s, leave: { target: node-2, timeout: 4s }"
+BEHAVE = "programs-behave"
+
+
+class Leaving(Sharded):
+    ORDERS = (("", {"leave": DRAIN}), ("", {"leave": COMMAND}), ("drains-on-term", {}))
+
+    def leaving(self, traits, *steps, **keys):
+        """Each key has one copy, so only a complete drain keeps it."""
+        return scenario(program(f"copies=1 {traits}", **keys), LOAD, LEAVE, *steps, copies=1)
+
+    def test_a_node_hands_over_its_keys_and_stays_away(self):
+        for traits, keys in self.ORDERS:
+            with self.subTest(keys):
+                report = self.passing(self.leaving(traits, "label: later, at: 9s", **keys))
+                self.assertEqual((down(report, "later"), report["warnings"]), ({"node-2"}, []))
+
+    def test_a_key_that_the_drain_skips_is_lost(self):
+        for traits, keys in self.ORDERS:
+            with self.subTest(keys):
+                self.assertEqual(self.violation(SURVIVE, self.leaving(f"{traits} skips-one", **keys))["key"], "key-2")
+
+    def test_an_unclean_exit_after_the_order_is_a_violation(self):
+        for order in DRAIN, COMMAND:
+            self.assertIn("status 3", self.violation(BEHAVE, self.leaving("exit=3", leave=order))["says"])
+
+    def test_the_order_is_repeated_after_a_crash_during_the_drain(self):
+        for traits, keys in self.ORDERS:
+            with self.subTest(keys):
+                system = program(f"{traits} drain=1", **keys)
+                report = self.passing(scenario(system, LOAD, LEAVE, "at: 2500ms, crash: node-2, for: 1s"))
+                self.assertEqual(effects(report, "leave"), 1)
+
+    def test_a_rejected_order_is_repeated_until_its_timeout(self):
+        for order in DRAIN, COMMAND:
+            self.assertEqual(effects(self.passing(self.leaving("busy=3", leave=order)), "leave"), 1)
+            self.assertRegex(self.not_passing(self.leaving("busy=999", leave=order)), "drain.*409")
+
+    def test_a_node_that_stays_after_its_drain_is_stopped(self):
+        report = self.passing(self.leaving("lingers", leave=DRAIN))
+        self.assertEqual(effects(report, "leave"), 1)
+        self.assertIn("leave-without-exit", warnings(report))
+
+
+class Exits(Sharded):
+    def exit(self, ending, *steps):
+        system = {"program": f"sh -c 'mkfifo /tmp/order; read order < /tmp/order; sleep 1; {ending}'"}
+        order = "at: 2s, on: node-2, run: sh -c 'echo leave > /tmp/order'"
+        return scenario(system, order, *steps, nodes=2, copies=0), f"check=[{BEHAVE}]"
+
+    def test_a_clean_exit_that_the_timeline_awaits_is_no_violation(self):
+        self.passing(*self.exit("exit 0", "when: { halted: node-2 }"))
+
+    def test_any_other_exit_is_one(self):
+        self.violation(BEHAVE, *self.exit("exit 0", "after: 3s"))
+        self.violation(BEHAVE, *self.exit("exit 0", "when: { halted: node-1 }"))
+        self.violation(BEHAVE, *self.exit("exit 0", "leave: node-1", "after: 3s"))
+        for ending in "exit 1", "kill -SEGV $$":
+            self.violation(BEHAVE, *self.exit(ending, "when: { halted: node-2 }"))
+
+
+class Guards(Sharded):
+    WRITE = "at: 1100ms, write: { key: key-1, via: node-1 }"
+    WIPE = "restart: { target: node-1, wipe: true }"
+    GUARD = ", if-tolerated: true, may-miss: true"
+    CUT = "partition: [[node-1], [node-2, node-3]], for: 20s"
+
+    def steps(self, *steps):
+        return scenario(handler(), self.WRITE, *steps, copies=3, settle="4s")
+
+    def test_a_guarded_fault_waits_for_another_copy(self):
+        for name, fault in ("restart", self.WIPE), ("leave", "leave: node-1"):
+            self.violation(SURVIVE, self.steps(fault))
+            self.assertEqual(effects(self.passing(self.steps(fault + self.GUARD)), name), 1)
+
+    def test_it_is_skipped_while_the_node_has_the_last_copy_of_a_change(self):
+        for change in "write", "delete":
+            text = self.steps(f"at: 3s, {self.CUT}", f"{change}: {{ key: key-1, via: node-1 }}", self.WIPE + self.GUARD)
+            self.assertEqual(effects(self.passing(text), "restart"), 0)
+
+    def test_a_copy_on_a_node_that_is_down_does_not_count(self):
+        text = self.steps("at: 3s, crash: [node-2, node-3], for: 20s", self.WIPE + self.GUARD)
+        self.assertEqual(effects(self.passing(text), "restart"), 0)
+
+    def test_simultaneous_wipes_do_not_rely_on_each_other(self):
+        wipes = (f"at: 3500ms, restart: {{ target: node-{n}, wipe: true }}{self.GUARD}" for n in (1, 2, 3))
+        self.assertEqual(effects(self.passing(self.steps(*wipes)), "restart"), 3)
+
+    def test_the_only_owner_in_a_program_is_not_wiped(self):
+        for copies in 1, 2:
+            report = self.passing(scenario(program(f"copies={copies}"), LOAD, self.WIPE + self.GUARD, copies=copies))
+            self.assertEqual(effects(report, "restart"), copies - 1)
+
+
+class Steps(Sharded):
+    def test_peers_leave_out_the_spare_node(self):
+        text = scenario({"program": "sh -c 'echo peers={peers}.; sleep 999'"}, "at: 1s", nodes=2, copies=0)
+        growth = (f"check=[{BEHAVE}]", "nemesis={ tolerates: [scale-out], until: 30s }")
+        trace = self.call(0, *self.run_words(text, growth), "--trace", "peers")
+        for node in 1, 2, 3:
+            self.assertRegex(trace, rf"node-{node}.*peers=10.0.0.1,10.0.0.2\.")
+
+    def test_a_command_on_a_client_reaches_the_nodes(self):
+        command = f"after: 100ms, on: client-1, run: {CLIENT} 10.0.0.2 fetch key-1, output: 200 client-1/1"
+        self.passing(scenario(program(), LOAD, command))
+        self.assertIn("503", self.not_passing(scenario(program("stuck=2"), LOAD, command), f"check=[{SURVIVE}]"))
+
+    def test_the_nemesis_spares_the_machine_of_a_client(self):
+        text = scenario({"program": "sleep 999"}, "label: test, at: 1s, on: client-1, run: sleep 20", copies=0)
+        nemesis = "nemesis={ tolerates: [kills, cluster-power-loss, pauses, stops], until: 20s, swarm: false }"
+        for seed in 1, 2, 3:
+            report = self.passing(text, f"check=[{BEHAVE}]", nemesis, f"seed={seed}")
+            self.assertGreater(effects(report, "crash"), 0)
+            self.assertEqual(effects(report, "run"), 1)
+
+    def test_a_wait_ends_when_the_replicas_agree_and_moves_later_steps(self):
+        for period in 2, 8:
+            steps = (LOAD, "wait: converged", "label: next, read: key-1", "label: later, at: 3s, read: key-1")
+            report = self.passing(scenario(handler(period=period * 1000), *steps, copies=0, settle="60s"))
+            ended = step(report, "next")["at_ns"] / SECOND
+            self.assertTrue(period < ended < period * 1.25 + 0.5, ended)
+            self.assertAlmostEqual(step(report, "later")["at_ns"] / SECOND - ended, 2, delta=0.3)
+
+    def test_a_later_write_does_not_hide_a_failed_wait(self):
+        steps = [LOAD, "at: 3s, delete: key-1", "wait: converged", "write: key-1"]
+        self.violation(CONVERGE, scenario(handler(mistake="no-tombstones"), *steps, copies=3))
+        steps.remove("wait: converged")
+        self.passing(scenario(handler(mistake="no-tombstones"), *steps, copies=3))
+
+
+unittest.main()

@@ -1,0 +1,171 @@
+"""sharding_rounds.py REJOIN [CLASS]: the faults that a nemesis draws, their replay and shrinking."""
+
+import json
+import re
+import statistics
+import unittest
+
+from sharding_support import CONVERGE, OWNERS, SECOND, Sharded, effects, handler, library, program, rounds, scenario
+
+ALL = "kills, splits, scale-out, scale-in, replacements"
+LOAD = "at: 1s, workload: { keys: key-1..key-60, for: 30s, think: 1s, mix: { write: 100% } }"
+
+
+def steps_of(schedule):
+    """The steps of an exported file, each on one line."""
+    timeline = re.search(r"^timeline:\n((?: .*\n)*)", schedule, re.MULTILINE)[1]
+    return [" ".join(each.split()) for each in re.split(r"^  -", timeline, flags=re.MULTILINE)[1:]]
+
+
+def seconds(field, step):
+    units = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60}
+    text = re.search(rf"\b{field}: (\S+)", step)[1]
+    return sum(float(number) * units[unit] for number, unit in re.findall(r"([\d.]+)([a-z]+)", text))
+
+
+class Classes(Sharded):
+    def check(self, name, fault, mistake):
+        def plain(system):
+            # A handler is checked by direct reads only if the file has a field such as this one.
+            return scenario({**system, "notices-after": "4s"}, LOAD, copies=0, settle="5s")
+
+        def without_rounds(system, tolerates):
+            return plain(system) + f"nemesis: {{ tolerates: [{tolerates}] }}\n"
+
+        for form in rounds, without_rounds:
+            with self.subTest(form.__name__):
+                reports = [self.passing(form(handler(), name), f"seed={seed}") for seed in (1, 2)]
+                self.assertTrue(any(effects(report, fault) for report in reports))
+                self.assertTrue(any(self.broken(form(handler(mistake=mistake), name), f"seed={n}") for n in range(1, 9)))
+        self.passing(plain(handler(mistake=mistake)))
+
+    def test_splits(self):
+        self.check("splits", "partition", "evicts-for-good")
+
+    def test_scale_out(self):
+        self.check("scale-out", "join", "no-bootstrap")
+
+    def test_scale_in(self):
+        self.check("scale-in", "leave", "needs-everyone")
+
+    def test_replacements(self):
+        self.check("replacements", "restart", "no-bootstrap")
+
+    def test_a_correct_store_of_any_size_survives_all_of_them_together(self):
+        for nodes, runs in (1, 4), (2, 4), (3, 6), (7, 1):
+            with self.subTest(nodes=nodes):
+                file = self.file(rounds(handler(), ALL, nodes))
+                self.call(0, "fuzz", file, "--runs", runs, "--no-shrink", "-j", 1)
+
+    def test_the_built_in_test_passes_with_one_node(self):
+        self.passing(rounds(handler(), "kills", nodes=1))
+
+    def test_a_class_that_cannot_apply_is_reported(self):
+        report = self.report(rounds(handler(), "kills, splits, scale-in, replacements", nodes=1))
+        absent = {each["name"] for each in report["scope"]["requests"] if not each["exercised"]}
+        self.assertLessEqual({"splits", "scale-in", "replacements"}, absent)
+
+
+class Draws(Sharded):
+    def draws(self, tolerates, *settings, seeds=16):
+        """The export has every drawn step, although this system fails at the first check."""
+        words = self.run_words(rounds(library("stuck"), tolerates, nodes=5, count=5), ("cluster.replication=2", *settings))
+        return [steps_of(self.call(1, *words, "--seed", seed + 1, "--out", "schedule=-")) for seed in range(seeds)]
+
+    def outages(self, *settings):
+        """The length of the longest outage of each round."""
+        lengths = []
+        for steps in self.draws("kills, splits", *settings):
+            for part in "\n".join(steps).split("wait: converged"):
+                faults = re.findall(r"(?:crash|partition):.*for:.*", part)
+                lengths += sorted(seconds("for", fault) for fault in faults)[-1:]
+        return lengths
+
+    def test_outages_fall_on_both_sides_of_notices_after(self):
+        for notice in 3, 15, 300:
+            lengths = self.outages(f"cluster.system.notices-after={notice}s")
+            self.assertGreater(sum(notice / 10 < each < notice for each in lengths), len(lengths) / 10, notice)
+            self.assertGreater(sum(each > notice for each in lengths), len(lengths) / 5, notice)
+
+    def test_otherwise_they_last_up_to_two_minutes_and_most_are_short(self):
+        lengths = self.outages()
+        self.assertTrue(60 < max(lengths) <= 120, lengths)
+        self.assertTrue(1 <= statistics.median(lengths) < 15, lengths)
+        self.assertLess(min(lengths), 3)
+
+    def test_each_round_has_load_and_faults_and_ends_with_a_check(self):
+        for tolerates in ALL, "replacements":
+            with self.subTest(tolerates):
+                for steps in self.draws(tolerates, seeds=4):
+                    for part in "\n".join(steps).split("wait: converged")[-6:-1]:
+                        self.assertRegex(part, "write:|delete:")
+                        self.assertIn("nemesis-", part)
+                    self.assertIn("wait: converged", steps[-1])
+
+    def test_splits_have_groups_of_any_size_which_both_take_writes(self):
+        sizes = set()
+        for steps in self.draws("splits", seeds=6):
+            writes = [(seconds("at", each), via[1]) for each in steps
+                      if (via := re.search(r"write:.*via: (node-\d)", each))]
+            for split in (each for each in steps if "partition:" in each and " at:" in each):
+                group = re.findall(r"node-\d", re.search(r"\[\[.*?\]", split)[0])
+                start, length = seconds("at", split), seconds("for", split)
+                if len({via in group for at, via in writes if start <= at < start + length}) == 2:
+                    sizes.add(min(len(group), 5 - len(group)))
+        self.assertEqual(sizes, {1, 2})
+
+    def test_changes_of_members_are_guarded_and_overlap_with_other_faults(self):
+        overlapping = set()
+        for steps in self.draws(ALL, seeds=30):
+            outages = [(seconds("at", each), seconds("for", each)) for each in steps
+                       if re.search(" at:.*(crash|partition):.*for:", each)]
+            for each in steps:
+                if change := re.search(r"\b(join|leave|wipe):", each):
+                    self.assertTrue(change[1] == "join" or "if-tolerated: true" in each, each)
+                    if any(at < seconds("at", each) < at + length for at, length in outages):
+                        overlapping.add(change[1])
+        self.assertEqual(overlapping, {"join", "leave", "wipe"})
+
+    def test_a_longer_limit_adds_no_waiting(self):
+        short, long = (self.passing(rounds(library(), "splits"), "cluster.replication=2", f"limits.settle={limit}")
+                       for limit in ("5s", "5m"))
+        self.assertAlmostEqual(short["virtual_ns"], long["virtual_ns"], delta=SECOND)
+
+
+class Replays(Sharded):
+    def test_an_exported_schedule_has_the_same_digest(self):
+        server = program("foreign=409", owners={"request": OWNERS, "output": "reply"}, not_owner=409,
+                         repaired={"logged": "caught up"}, leave={"run": "true"}, notices_after="1s")
+        # Three copies are also the default of the built-in store, which an export might leave out.
+        cases = [(0, rounds(handler(), ALL), f"seed={seed}") for seed in (1, 2, 3)]
+        cases += [(0, rounds(server, "replacements"), "cluster.replication=2"),
+                  (1, rounds(library(), "splits"), "cluster.replication=3")]
+        for status, text, setting in cases:
+            with self.subTest(setting):
+                saved = f"{setting.replace('=', '-')}.yaml"
+                self.call(status, *self.run_words(text, [setting]), "--out", f"schedule={saved}", "--out", "first.json")
+                again = json.loads(self.call(status, "run", saved, "--format", "json"))
+                self.assertEqual(again["digest"], json.loads((self.folder / "first.json").read_text())["digest"])
+
+    def shrunk(self, mistake, tolerates):
+        text = rounds(handler(mistake=mistake), tolerates, count=5)
+        seed = next(seed for seed in range(1, 20) if CONVERGE in self.broken(text, f"seed={seed}"))
+        saved = self.folder / f"{mistake}.yaml"
+        self.call(0, "shrink", self.file(text), "--seed", seed, "--save", saved, "-j", 1)
+        self.assertIn(CONVERGE, self.call(1, "run", saved, "--no-expect"))
+        # The small scenario must still be fair to a correct store.
+        self.call(0, "run", saved, "--no-expect", "--set", "cluster.system.settings.mistake=none")
+        steps = steps_of(saved.read_text())
+        self.assertLessEqual(len(steps), 10, steps)
+        return steps
+
+    def test_a_shrunk_wipe_keeps_its_guard(self):
+        (wipe,) = (each for each in self.shrunk("no-bootstrap", "kills, splits, replacements") if "wipe: true" in each)
+        self.assertIn("if-tolerated: true", wipe)
+
+    def test_a_long_split_shrinks_to_one_fault(self):
+        steps = self.shrunk("evicts-for-good", "splits")
+        self.assertEqual(sum("partition:" in each or "isolate:" in each for each in steps), 1)
+
+
+unittest.main()
