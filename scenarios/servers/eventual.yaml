@@ -12,4 +12,3 @@ client: { try-timeout: 3s, timeout: 3s }
 # The time that the system gets to recover after each round.
 limits: { settle: 70s }
 check: [acknowledged-writes-survive, replicas-converge]
-timeline: []

@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "model/roles.hpp"
 #include "model/schedule.hpp"
 #include "model/system.hpp"
 
@@ -11,6 +12,7 @@ namespace rejoin::sim {
 // It counts the time of all jobs together. None: the number of runs is limit enough.
 [[nodiscard]] inline std::optional<Duration> default_budget(const Schedule& schedule) {
   if (capabilities_of(schedule).is_predictable) return std::nullopt;
+  if (has_rounds(schedule)) return 90s;
   return has_trait(schedule.cluster.system, &SystemSpec::is_program) ? Duration(45s) : 5min;
 }
 

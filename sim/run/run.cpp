@@ -399,12 +399,13 @@ class Runner final : public KernelListener {
     if (inspector_) inspector_->on_recovery();
     End end = settle();
     if (end == End::settled) end = retry_final_reads();
-    if (end != End::settled || !inspector_ || !inspector_->has_final_check()) return end;
+    const bool has_recovered = end == End::settled || end == End::cut_short;
+    if (!has_recovered || !inspector_ || !inspector_->has_final_check()) return end;
     inspector_->converge([this](bool /*is_violated*/) { has_read_replicas_ = true; });
     while (!has_read_replicas_) {
       if (!advance()) return is_aborted_ ? End::aborted : bound();
     }
-    return End::settled;
+    return end;
   }
 
   [[nodiscard]] bool must_restart() const {

@@ -109,7 +109,7 @@ Flags search_flags(std::string max_time_help, std::string save_dir_help) {
 Flag budget_flag() {
   return {"--max-time", "TIME",
           "Keep the best result after this much real time (default for external systems: 45s for "
-          "programs and 5m for others, divided by --jobs)"};
+          "programs, 90s for rounds and 5m for others, divided by --jobs)"};
 }
 
 std::optional<Duration> read_budget(Args& args) {

@@ -138,7 +138,7 @@ class Author {
         "pauses", "partitions",    "delays",     "slow-disks"};
     if (look_.nodes > 1) out.emplace_back("splits");
     if (has("leave") || (has("owners") && has("notices-after"))) out.emplace_back("scale-out");
-    if (has("leave")) out.emplace_back("scale-in");
+    if (has("leave") && has("direct-read")) out.emplace_back("scale-in");
     if (copies() > 1 && is_eventual_ && has("direct-read")) out.emplace_back("replacements");
     return out;
   }

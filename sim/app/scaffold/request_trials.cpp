@@ -125,11 +125,19 @@ RequestFailures try_write_and_read(const TrialRuns& trials, SystemKeys& keys) {
 
 std::string try_remove(const TrialRuns& trials, const SystemKeys& keys) {
   using request_trials::several;
-  const TrialRun run = trials.ask(keys, request_trials::first_writes() +
-                                            several("delete", "delete") + several("after", "read"));
-  if (!run.has("delete", ResultKind::ok)) return run.failure();
-  if (run.has("after", ResultKind::not_found)) return {};
+  const std::string changes = request_trials::first_writes() + several("delete", "delete");
+  const auto read_after = [&](const char* pause) {
+    return trials.ask(keys, changes + several("after", "read", pause));
+  };
+  TrialRun run = read_after("2s");
+  // The reads would hide the client's note on the deletes.
+  if (!run.has("delete", ResultKind::ok))
+    return (trials.given("remove").empty() ? run : trials.ask(keys, changes)).failure();
+  // Either some replicas lag, or NOT FOUND came from nodes that never had the key.
+  if (run.has("after", ResultKind::value) && run.has("after", ResultKind::not_found))
+    run = read_after("70s");
   if (run.has("after", ResultKind::value)) return "it succeeded, but reads still returned a value";
+  if (run.has("after", ResultKind::not_found)) return {};
   return "it succeeded, but a read of the deleted key got " + run.failure() +
          ", which is not in `not-found`";
 }
@@ -137,7 +145,7 @@ std::string try_remove(const TrialRuns& trials, const SystemKeys& keys) {
 std::string try_ready(const TrialRuns& trials, const SystemKeys& keys) {
   const TrialRun run = trials.ask(keys, request_trials::first_writes());
   const bool is_ready =
-      run.error.empty() && run.record.reason.code != kSetupFailed &&
+      run.error.empty() && run.ended.empty() && run.record.reason.code != kSetupFailed &&
       std::ranges::count(run.record.diagnoses, "not-ready", &Diagnosis::code) == 0;
   return is_ready ? "" : replaced(run.failure(), "`ready` failed: ", "");
 }

@@ -115,9 +115,9 @@ std::uint64_t GuestNode::reset_connections(NodeId peer) {
 
 void GuestNode::on_request(const SystemRequest& request) {
   advance();
-  if (!is_ready()) return refuse(request);
-  ask(request);
-  go_on();
+  is_ready() ? ask(request) : refuse(request);
+  // Even a refusal may have sent the program a probe.
+  if (has_programs_) go_on();
 }
 
 void GuestNode::on_timer(std::uint64_t timer) {

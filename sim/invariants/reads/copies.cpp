@@ -32,6 +32,7 @@ class Assessment {
     } else {
       census_.knows_owners ? compare_owners() : count_copies();
     }
+    find_unrepaired();
     return std::move(out_);
   }
 
@@ -57,8 +58,22 @@ class Assessment {
     const std::size_t owners =
         census_.copies == 0 ? reads_.size() + census_.down.size() : census_.copies;
     const std::size_t serving = census_.knows_owners ? out_.answers.size() : needed();
-    const bool is_lost = !out_.answers.empty() && out_.unread.empty() && 2 * serving >= owners;
+    const bool is_whole = !reads_.empty() && census_.down.empty() && !census_.has_faults;
+    const bool is_lost =
+        out_.unread.empty() && (is_whole || (!out_.answers.empty() && 2 * serving >= owners));
     out_.fate = {is_lost ? WriteFate::State::lost : WriteFate::State::unavailable, missed};
+  }
+
+  void find_unrepaired() {
+    for (const CopyRead& each : reads_) {
+      const NodeId node = each.read.via;
+      const bool is_owner = !each.disowns && is_answered_read(each.read);
+      if (!is_owner || !can_blame(each) || std::ranges::count(census_.unrepaired, node) == 0)
+        continue;
+      out_.defects.push_back({"never-ready", node,
+                              to_name(node) + " answered a direct read of " + key_ +
+                                  ", but had still not passed `repaired`"});
+    }
   }
 
   void find_wrong() {

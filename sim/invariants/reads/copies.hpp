@@ -31,6 +31,7 @@ struct ReplicaCensus {
   std::vector<NodeId> down{};  // members
   bool knows_owners = true;
   bool has_faults = false;
+  std::vector<NodeId> unrepaired{};  // They have had their time, and still fail `repaired`.
 };
 
 struct ReplicaReads {

@@ -6,8 +6,8 @@
 
 namespace rejoin::sim {
 
-void RepairClaims::on_disturbance() {
-  for (auto& [node, claim] : claims_) claim.is_calm = false;
+void RepairClaims::on_disturbance(MonotonicTime at) {
+  for (auto& [node, claim] : claims_) claim.calm_until = std::min(claim.calm_until, at);
 }
 
 void RepairClaims::observe(const CopyRead& copy, const World& world, FactTime now) {
@@ -20,7 +20,13 @@ void RepairClaims::observe(const CopyRead& copy, const World& world, FactTime no
         claim.seen_owned.try_emplace(read.key, claim.at).first->second;
     const bool is_owner =
         !copy.disowns && (!copy.owners || std::ranges::count(*copy.owners, read.via) != 0);
-    if (!seen || !is_owner || (!claim.is_calm && now.at - *seen > 1s)) return seen.reset();
+    if (!seen || !is_owner) return seen.reset();
+    if (now.at - std::max(*seen, claim.calm_until) > 1s) {
+      if (is_answered_read(read) &&
+          world.missed_write(read.key, read.observed, claim.started) != nullptr)
+        ++skipped_;
+      return seen.reset();
+    }
     if (read.result != ResultKind::none) seen = now.at;
   }
   judge(read, claim, world, now);
@@ -32,8 +38,8 @@ void RepairClaims::observe(const Operation& read, const World& world, FactTime n
   const Claim& claim = found->second;
   const auto seen = claim.seen_owned.find(read.key);
   // NOT FOUND may come from a node that has given the key away since it was last asked.
-  const bool is_covered = claim.is_calm && seen != claim.seen_owned.end() && seen->second &&
-                          read.result == ResultKind::value;
+  const bool is_covered = claim.calm_until == kForever && seen != claim.seen_owned.end() &&
+                          seen->second && read.result == ResultKind::value;
   if (owns_all_ || is_covered) judge(read, claim, world, now);
 }
 

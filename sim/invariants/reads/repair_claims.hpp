@@ -23,12 +23,12 @@ class RepairClaims {
   struct Claim {
     MonotonicTime started{};
     MonotonicTime at{};
-    bool is_calm = false;  // All members have been up since, and no fault has been in force.
+    MonotonicTime calm_until{};  // Until then, all members were up and no fault was in force.
     std::map<Key, std::optional<MonotonicTime>> seen_owned{};  // None: it is no longer covered.
   };
   void add(NodeId node, const Claim& claim) { claims_[node] = claim; }
   void withdraw(NodeId node) { claims_.erase(node); }
-  void on_disturbance();
+  void on_disturbance(MonotonicTime at);
   // Without this, a node that lacks a key may just not own it, so nothing counts.
   void on_owners_known() { knows_owners_ = true; }
 
@@ -38,6 +38,8 @@ class RepairClaims {
 
   [[nodiscard]] bool knows_owners() const { return knows_owners_; }
   [[nodiscard]] std::uint64_t judged() const { return knows_owners_ ? judged_ : 0; }
+  // Stale answers of an owner that came too late to be covered.
+  [[nodiscard]] std::uint64_t skipped() const { return knows_owners_ ? skipped_ : 0; }
   // Subject::until has the time of each.
   [[nodiscard]] std::vector<Finding> findings() const {
     return knows_owners_ ? findings_ : std::vector<Finding>();
@@ -50,6 +52,7 @@ class RepairClaims {
   bool knows_owners_;
   std::map<NodeId, Claim> claims_;
   std::uint64_t judged_ = 0;
+  std::uint64_t skipped_ = 0;
   std::vector<Finding> findings_;
 };
 

@@ -21,8 +21,7 @@ namespace rejoin::sim {
 class CopyGuard {
  public:
   static constexpr Duration kPatience = 10s;
-  // `obstacle` is empty at such a moment. After kPatience, it is a clause that says what is
-  // missing.
+  // `obstacle` is empty at such a moment. After kPatience, it says what is missing.
   using Done = std::function<void(const std::string& obstacle)>;
 
   explicit CopyGuard(Prober& prober) : prober_(prober) {}

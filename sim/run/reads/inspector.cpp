@@ -18,8 +18,14 @@ Inspector::Inspector(ClusterSlot& cluster, Kernel& kernel, const World& world,
               [this](const CopyReads& reads) { witness(reads); }),
       claims_(schedule_.cluster.copies == 0 || schedule_.cluster.copies >= world.copies_wanted()) {
   const ClusterOptions& options = schedule_.cluster;
+  const auto is_guarded = [](const Step& step) {
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    return inject != nullptr && inject->if_tolerated;
+  };
   const bool may_ask_early = options.copies != 0 || claims_repairs(options) ||
-                             has_rounds(schedule_) || options.system.sharding != Sharding{};
+                             has_rounds(schedule_) || options.system.sharding != Sharding{} ||
+                             options.hides_spares ||
+                             std::ranges::any_of(schedule_.timeline, is_guarded);
   const bool can_read = world.system().is_checked_by_reads ||
                         (may_ask_early && !has_trait(options.system, &SystemSpec::is_program));
   for (const std::string& name : schedule_.check) {
@@ -29,7 +35,11 @@ Inspector::Inspector(ClusterSlot& cluster, Kernel& kernel, const World& world,
         (may_ask_early || std::ranges::count(schedule_.expect.vacuous, name) == 0))
       (traits.finds_lost_writes ? checks_loss_ : checks_agreement_) = true;
   }
-  watches_returns_ = may_ask_early && (has_final_check() || claims_repairs(options));
+  const Params& params = options.system.params;
+  const bool has_direct_read =
+      params.has("direct_read") && !params.get<std::string>("direct_read").empty();
+  watches_returns_ =
+      (may_ask_early || has_direct_read) && (has_final_check() || claims_repairs(options));
 }
 
 FactSet Inspector::interests() const {
@@ -43,11 +53,18 @@ void Inspector::after_fact(MonotonicTime at, const FactSource& source, const Fac
     return returns_.on_line(source.node, *line);
   if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact))
     return claims_.observe(returned->operation, prober_.world(), {at, prober_.kernel().events()});
-  claims_.on_disturbance();
+  if (const auto* const injected = std::get_if<fact::FaultInjected>(&fact)) {
+    if (!injected->traits.is_harmless) claims_.on_disturbance(at);
+    for (const NodeId node : injected->nodes) {
+      if (injected->traits.drains) prober_.on_leave(node);
+    }
+    return;
+  }
+  claims_.on_disturbance(at);
   if (source.node.is_none()) return;
-  if (is_any<fact::DiskWiped>(fact)) {
-    cluster_.leaving.erase(source.node);
-  } else if (!is_any<fact::ProcessStarted>(fact)) {
+  if (is_any<fact::DiskWiped, fact::ProcessHalted>(fact)) cluster_.leaving.erase(source.node);
+  if (is_any<fact::DiskWiped>(fact)) return;
+  if (!is_any<fact::ProcessStarted>(fact)) {
     last_stop_ = at;
     returns_.on_stop(source.node);
   } else if (watches_returns_) {
@@ -61,13 +78,14 @@ void Inspector::on_injected(const Step& step, const std::string& /*says*/,
 }
 
 void Inspector::on_recovery() {
+  is_recovering_ = true;
   if (!checks_agreement_ || std::exchange(watches_returns_, true)) return;
   for (const NodeId node : prober_.replicas())
     returns_.on_start(node, prober_.world().node(node).started);
 }
 
 void Inspector::witness(const CopyReads& reads) {
-  if (guard_.is_node_leaving()) claims_.on_disturbance();
+  if (guard_.is_node_leaving()) claims_.on_disturbance(prober_.now());
   for (const CopyRead& each : reads) {
     claims_.observe(each, prober_.world(), {prober_.now(), prober_.kernel().events()});
   }
@@ -114,9 +132,10 @@ void Inspector::converge(const std::function<void(bool)>& done) {
              return each->value == state.answers.front()->value;
            });
   };
-  read_replicas(prober_, {is_reached, [this] { return may_converge(); }},
+  read_replicas(prober_, {is_reached, [this] { return may_converge(); }, is_recovering_},
                 [this, done](const ReplicaReads& reads) {
                   reads_ = reads;
+                  reads_.census.unrepaired = returns_.unrepaired();
                   if (reads.waited) timeouts_.push_back(prober_.now());
                   if (!reads.waited && reads.census.down.empty() && checks_replicas())
                     guard_.on_agreement();
@@ -147,6 +166,15 @@ void Inspector::add_warnings(RunRecord& record, bool is_complete) const {
     record.warn({"claims-not-checked",
                  "`repaired` is not checked; add no-stale-read-after-repair to `check`"});
   }
+  if (checks_claims_ && claims_.skipped() != 0) {
+    record.warn({"claims-partly-checked", count_text(claims_.skipped(), "stale read") +
+                                              " after a claim did not count, because a fault may "
+                                              "have moved the key to that node since"});
+  }
+  if (schedule_.cluster.copies != 0 && !has_final_check()) {
+    record.warn({"copies-not-checked",
+                 "`cluster.replication` is not checked; add replicas-converge to `check`"});
+  }
   returns_.add_warnings(record, is_complete);
 }
 
@@ -160,7 +188,13 @@ void Inspector::warn_of_weak_checks(RunRecord& record) const {
   if (!reads_.census.knows_owners && checks_agreement_) {
     record.warn({"copies-only-counted",
                  "replicas-converge only counted the current copies of each key, which is weaker: "
-                 "it cannot tell a stale owner from another node without `not-owner` or `owners`"});
+                 "without `not-owner` or `owners`, it can miss a stale owner and a lost delete"});
+  }
+  if (reads_.census.copies != 0 && !reads_.census.down.empty() && checks_agreement_) {
+    record.warn(
+        {"fewer-copies-required", "replicas-converge required fewer copies, because " +
+                                      list_text(reads_.census.down) +
+                                      " had stopped without `leave` and may still own keys"});
   }
   if (reads_.by_key.size() < world.keys().size())
     record.warn({"replica-not-read", "direct reads cannot check the copies of counters and sets"});

@@ -1,7 +1,7 @@
 // Everything that a run learns about an external system by asking its nodes directly.
 //
-// Requests change the course of a run. So unless the schedule uses sharding, claims or rounds, the
-// first one comes in the recovery phase.
+// Requests change the course of a run. So unless the schedule uses `direct-read`, sharding, claims
+// or rounds, the first one comes in the recovery phase.
 #pragma once
 
 #include <functional>
@@ -61,6 +61,7 @@ class Inspector final : public RunObserver {
   bool checks_agreement_ = false;
   bool checks_claims_ = false;
   bool watches_returns_ = false;
+  bool is_recovering_ = false;
   bool has_false_claim_ = false;
   MonotonicTime last_stop_{};
   ReplicaReads reads_;

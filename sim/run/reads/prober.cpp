@@ -49,38 +49,39 @@ CopyRead Prober::unanswered(const Key& key, NodeId node) const {
 void Prober::ask_for_owners(const Key& key, const std::vector<NodeId>& nodes, const Done& done) {
   CopyReads reads;
   for (const NodeId node : nodes) reads.push_back(unanswered(key, node));
-  const auto has_request = [this](const CopyRead& each) {
-    return !system_on(schedule().cluster, each.read.via).sharding.owners.request.empty();
-  };
-  ask_all(Question::owners, reads, has_request, done);
+  ask_all(Question::owners, reads, std::bind_front(&Prober::can_list, this), done);
 }
 
-void Prober::read_key(const Key& key, const std::vector<NodeId>& nodes, const Done& done) {
-  const auto disown_unlisted = [](CopyReads reads) {
+bool Prober::can_list(const CopyRead& copy) const {
+  return !system_on(schedule().cluster, copy.read.via).sharding.owners.request.empty();
+}
+
+void Prober::read_key(const Key& key, const std::vector<NodeId>& nodes, const Done& done,
+                      Lists lists) {
+  const Done finish = [this, done](CopyReads reads) {
     for (CopyRead& copy : reads) {
       const auto lists_it = [&copy](const CopyRead& each) {
         return each.owners && std::ranges::count(*each.owners, copy.read.via) != 0;
       };
       if (copy.owners && std::ranges::none_of(reads, lists_it)) copy.disowns = true;
     }
-    return reads;
+    witness_(reads);
+    done(reads);
   };
-  const Done finish = [this, done, disown_unlisted](const CopyReads& reads) {
-    const CopyReads all = disown_unlisted(reads);
-    witness_(all);
-    done(all);
+  const auto needs_list = [this, lists](const CopyRead& each) {
+    // NOT FOUND for a deleted key may come from any node, unless the others disown keys.
+    const bool is_current = is_answered_read(each.read) &&
+                            write_missed_by(each.read, world_) == nullptr &&
+                            (has_disowned_ || each.read.result == ResultKind::value);
+    return can_list(each) && (lists == Lists::of_all || (!each.disowns && !is_current));
   };
-  // A node may have given the key away between the two requests.
-  const Done confirm = [this, finish](const CopyReads& reads) {
-    const auto is_behind = [this](const CopyRead& each) {
-      return each.owners && is_answered_read(each.read) &&
-             write_missed_by(each.read, world_) != nullptr;
-    };
-    ask_all(Question::owners, reads, is_behind, finish);
-  };
-  ask_for_owners(key, nodes, [this, confirm, disown_unlisted](const CopyReads& reads) {
-    ask_all(Question::copy, disown_unlisted(reads), std::not_fn(&CopyRead::disowns), confirm);
-  });
+  CopyReads empty;
+  for (const NodeId node : nodes) empty.push_back(unanswered(key, node));
+  ask_all(
+      Question::copy, empty, [](const CopyRead& /*each*/) { return true; },
+      [this, needs_list, finish](const CopyReads& reads) {
+        ask_all(Question::owners, reads, needs_list, finish);
+      });
 }
 
 void Prober::ask_all(Question question, const CopyReads& reads,
@@ -91,7 +92,7 @@ void Prober::ask_all(Question question, const CopyReads& reads,
     if (!is_chosen(each)) continue;
     ++*left;
     ask(question, each.read, [this, question, all, left, done, &each](const SystemAnswer& answer) {
-      take(question, answer, each);
+      question == Question::copy ? take_copy(answer, each) : take_owners(answer, each);
       if (--*left == 0) done(*all);
     });
   }
@@ -128,28 +129,30 @@ void Prober::conclude(std::uint64_t number, const SystemAnswer& answer) {
   if (const auto open = open_.extract(number)) open.mapped()(answer);
 }
 
-void Prober::take(Question question, const SystemAnswer& answer, CopyRead& copy) {
+void Prober::take_owners(const SystemAnswer& answer, CopyRead& copy) {
+  const bool is_answered = answer.result == ResultKind::value;
+  // Until some reply has named a node, an empty list may be the wrong part of the reply.
+  has_listed_ = has_listed_ || (is_answered && !answer.owners.empty());
+  if (is_answered && has_listed_) {
+    copy.owners = answer.owners;
+    return;
+  }
+  const std::string why = "for `owners`: " + (is_answered          ? "the reply names no node"
+                                              : answer.why.empty() ? "no answer"
+                                                                   : answer.why);
+  const Resident* const machine = kernel_.resident(kernel_.address_of(copy.read.via));
+  if (machine != nullptr && !machine->is_starting()) owners_refusal_ = why;
+  // Only the list could have shown whether the answer to the read is that of an owner.
+  if (has_disowned_ || !is_answered_read(copy.read)) return;
+  copy.read.result = ResultKind::unavailable;
+  copy.why = why;
+  copy.is_unusable = !has_listed_;
+}
+
+void Prober::take_copy(const SystemAnswer& answer, CopyRead& copy) {
   Operation& read = copy.read;
-  if (question == Question::owners) {
-    if (answer.result == ResultKind::value) {
-      copy.owners = answer.owners;
-      has_listed_ = true;
-    } else {
-      copy.why = "for `owners`: " + (answer.why.empty() ? "no answer" : answer.why);
-      const Resident* const machine = kernel_.resident(kernel_.address_of(read.via));
-      if (machine != nullptr && !machine->is_starting()) owners_refusal_ = copy.why;
-    }
-    return;
-  }
   has_disowned_ = has_disowned_ || answer.is_not_owner;
-  // Only the list could have shown whether this answer is that of an owner.
-  const bool lacks_list = !copy.why.empty() && !has_disowned_;
   read.result = answer.result;
-  if (lacks_list && is_answered_read(read)) {
-    read.result = ResultKind::unavailable;
-    copy.is_unusable = !has_listed_;
-    return;
-  }
   copy.disowns = answer.is_not_owner;
   copy.why = answer.why;
   copy.is_unusable = answer.is_unusable;
@@ -187,13 +190,14 @@ ReplicaCensus Prober::census() const {
   for (const NodeId id : nodes_that(cluster, &Role::holds_data)) {
     const ShadowNode& node = world_.node(id);
     // A node that has exited without `leave` may still be an owner.
-    if (kernel_.is_spare(kernel_.address_of(id)) &&
-        (node.starts == 0 || world_.ledger().is_gone(id)))
+    if (kernel_.is_spare(kernel_.address_of(id)) && (node.starts == 0 || dismissed_.contains(id)))
       continue;
     ++members;
     if (!node.up) out.down.push_back(id);
   }
   out.copies = std::min(cluster.copies, members);
+  // The built-in tests work for one node too, which then has to be ready and current.
+  if (cluster.nodes == 1 && has_rounds(schedule())) out.copies = members;
   out.knows_owners = out.copies == 0 || out.copies == members || shows_owners();
   return out;
 }

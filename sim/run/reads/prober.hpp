@@ -2,14 +2,14 @@
 //
 // Invariants:
 // 1. A request is made on the node's own machine, so it needs no client and no working network.
-// Only
-//    the direct reads of a system with a driver go through the driver of client-1.
+//    Only the direct reads of a system with a driver go through the driver of client-1.
 // 2. These requests are not part of the history: a replica may be stale while it catches up.
 // 3. Each callback runs exactly once, in a later control event, unless the run ends first.
 #pragma once
 
 #include <functional>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "sim/invariants/reads/copies.hpp"
@@ -33,10 +33,13 @@ class Prober {
 
   void after(Duration delay, std::function<void()> act);
   void on_control(std::uint64_t id);
+  void on_leave(NodeId node) { dismissed_.insert(node); }
 
-  // The results are in the order of `nodes`. A node that all of them leave out of their lists of
-  // owners is not read, and disowns the key.
-  void read_key(const Key& key, const std::vector<NodeId>& nodes, const Done& done);
+  // Which nodes are asked for `owners` after a read. A suspect has refused it, or is behind.
+  enum class Lists : std::uint8_t { of_suspects, of_all };
+  // The results are in the order of `nodes`. A node that is in none of the lists disowns the key.
+  void read_key(const Key& key, const std::vector<NodeId>& nodes, const Done& done,
+                Lists lists = Lists::of_suspects);
   void ask_for_owners(const Key& key, const std::vector<NodeId>& nodes, const Done& done);
 
   // The running nodes that hold data, and can be read.
@@ -63,7 +66,9 @@ class Prober {
                const std::function<bool(const CopyRead&)>& is_chosen, const Done& done);
   void ask(Question question, const Operation& read, const Answered& answered);
   void conclude(std::uint64_t number, const SystemAnswer& answer);
-  void take(Question question, const SystemAnswer& answer, CopyRead& copy);
+  void take_copy(const SystemAnswer& answer, CopyRead& copy);
+  void take_owners(const SystemAnswer& answer, CopyRead& copy);
+  [[nodiscard]] bool can_list(const CopyRead& copy) const;
 
   ClusterSlot& cluster_;
   Kernel& kernel_;
@@ -74,7 +79,8 @@ class Prober {
   std::map<std::uint64_t, Answered> open_;
   std::uint64_t last_act_ = kFirstControl;
   std::uint64_t last_request_ = Inspections::kFirstNumber;
-  bool has_disowned_ = false;  // Some node has answered that it does not own a key.
+  std::set<NodeId> dismissed_;  // by `leave`
+  bool has_disowned_ = false;   // Some node has answered that it does not own a key.
   bool has_listed_ = false;
   std::string owners_refusal_;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "sim/kernel/network/network.hpp"
@@ -37,10 +38,15 @@ class ReplicaReader : public std::enable_shared_from_this<ReplicaReader> {
           ? asked.push_back(node)
           : silent.push_back(prober_.unanswered(keys_[next_], node));
     }
-    prober_.read_key(keys_[next_], asked, [self = shared_from_this(), silent](CopyReads reads) {
-      reads.insert(reads.end(), silent.begin(), silent.end());
-      self->on_read(reads);
-    });
+    const bool lists_all =
+        goal_.compares_all_lists || is_last_pass_ || next_ == 0 || unsettled_.contains(next_);
+    prober_.read_key(
+        keys_[next_], asked,
+        [self = shared_from_this(), silent](CopyReads reads) {
+          reads.insert(reads.end(), silent.begin(), silent.end());
+          self->on_read(reads);
+        },
+        lists_all ? Prober::Lists::of_all : Prober::Lists::of_suspects);
   }
 
  private:
@@ -58,6 +64,7 @@ class ReplicaReader : public std::enable_shared_from_this<ReplicaReader> {
     if (!goal_.is_reached(state_of_key(key, reads, prober_.census(), prober_.world()))) {
       if (!is_last_pass_) {
         in_a_row_ = 0;
+        unsettled_.insert(next_);
         return wait(std::max<Duration>((prober_.now() - began_) / 5, 100ms));
       }
       out_.waited = deadline_ - began_;
@@ -84,6 +91,7 @@ class ReplicaReader : public std::enable_shared_from_this<ReplicaReader> {
   ReplicaReads out_;
   std::size_t next_ = 0;
   std::size_t in_a_row_ = 0;
+  std::set<std::size_t> unsettled_;  // positions in keys_
   bool is_last_pass_ = false;
   std::map<NodeId, int> timeouts_;
 };

@@ -16,6 +16,9 @@ struct ConvergenceGoal {
   std::function<bool(const KeyState& state)> is_reached;  // for one key
   // No key counts as settled before this holds, except after the deadline.
   std::function<bool()> may_begin;
+  // Whether every node lists the owners of every key. Otherwise they do so for the first key, for
+  // keys that were not settled, and after the deadline.
+  bool compares_all_lists = false;
 };
 
 void read_replicas(Prober& prober, const ConvergenceGoal& goal,

@@ -62,6 +62,7 @@ void ReturnWatch::on_stop(NodeId node) {
 
 void ReturnWatch::on_line(NodeId node, const fact::Logged& line) {
   if (line.code == kProcessRevived) return on_start(node, prober_.now());
+  has_probe_passed_ = has_probe_passed_ || line.code == kRepairClaimed;
   const auto life = lives_.find(node);
   if (life == lives_.end() || life->second->is_read) return;
   const std::string& pattern = life->second->claim.logged;
@@ -75,9 +76,11 @@ void ReturnWatch::begin_reads(const LifePtr& life) {
   life->read_since = prober_.now();
   if (!life->claim.empty()) {
     const ReplicaCensus census = prober_.census();
-    claims_.add(life->node, {.started = life->started,
-                             .at = prober_.now(),
-                             .is_calm = census.down.empty() && !census.has_faults});
+    claims_.add(
+        life->node,
+        {.started = life->started,
+         .at = prober_.now(),
+         .calm_until = census.down.empty() && !census.has_faults ? kForever : prober_.now()});
   }
   prober_.after(0ns, [this, life] { go_on(life); });
 }
@@ -117,8 +120,7 @@ bool ReturnWatch::needs_another_read(Life& life, const CopyRead& copy) {
       prober_.world().missed_write(read.key, read.observed, life.started) != nullptr;
   if (is_stale) life.last_stale[read.key] = prober_.now();
   const auto stale = life.last_stale.find(read.key);
-  // If the owners are unknown, only a key that arrives later shows that the node should have had
-  // it.
+  // If the owners are unknown, only the later arrival of a key shows that the node owns it.
   if (stale == life.last_stale.end() || (is_stale && !prober_.census().knows_owners))
     return is_stale;
   Staleness& longest = longest_[life.node];
@@ -133,6 +135,14 @@ bool ReturnWatch::is_pending() const {
   return std::ranges::any_of(lives_, [](const auto& each) {
     return !each.second->claim.empty() && each.second->passes == 0;
   });
+}
+
+std::vector<NodeId> ReturnWatch::unrepaired() const {
+  std::vector<NodeId> out;
+  for (const auto& [node, life] : lives_) {
+    if (has_probe_passed_ && !life->is_read && life->claim.logged.empty()) out.push_back(node);
+  }
+  return out;
 }
 
 void ReturnWatch::add_warnings(RunRecord& record, bool is_complete) const {

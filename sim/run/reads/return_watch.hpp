@@ -23,6 +23,9 @@ class ReturnWatch {
 
   // Whether a running node has yet to claim its repair, or to be read for the first time since.
   [[nodiscard]] bool is_pending() const;
+  // The running nodes that fail a `repaired` probe which some process has passed. A missing line
+  // of the log proves less: a node that has nothing to repair may print none.
+  [[nodiscard]] std::vector<NodeId> unrepaired() const;
   // `is_complete` says that the nodes have had their time to recover.
   void add_warnings(RunRecord& record, bool is_complete) const;
 
@@ -55,6 +58,7 @@ class ReturnWatch {
   RepairClaims& claims_;
   std::map<NodeId, LifePtr> lives_;
   std::map<NodeId, Staleness> longest_;
+  bool has_probe_passed_ = false;
 };
 
 }  // namespace rejoin::sim

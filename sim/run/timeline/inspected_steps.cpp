@@ -32,6 +32,10 @@ void Timeline::prepare(std::size_t step) {
 void Timeline::guard(std::size_t step) {
   const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);
   if (!inject.if_tolerated) return fire(step);
+  if (!world_.system().reads_own_copy) {
+    steps_[step].withheld = "without `direct-read`, no read shows which node has a copy";
+    return fire(step);
+  }
   if (!can_inspect(schedule_)) {
     steps_[step].withheld = "direct reads cannot show the data of this workload";
     return fire(step);
@@ -86,9 +90,15 @@ bool Timeline::postpones(std::size_t step) {
   const auto* const at = std::get_if<trigger::At>(&schedule_.timeline[step].trigger);
   if (standstills_.empty() || at == nullptr) return false;
   const MonotonicTime due = at->time + std::min(setup_time_, kForever - at->time);
-  steps_[step].is_parked = standing_ != 0;
-  if (standing_ == 0 && due > kernel_.now()) schedule(step, due);
-  return standing_ != 0 || due > kernel_.now();
+  // The steps that are still under way may be waiting for the end of a fault.
+  const Step& what = schedule_.timeline[step];
+  const auto* const end = std::get_if<action::End>(&what.action);
+  const bool ends_fault = end != nullptr ? steps_[by_label_.at(end->label)].injection.end != nullptr
+                                         : traits_of(what).heals && has_faults();
+  const bool is_parked = standing_ != 0 && (!ends_fault || is_idle());
+  steps_[step].is_parked = is_parked;
+  if (!is_parked && due > kernel_.now()) schedule(step, due);
+  return is_parked || due > kernel_.now();
 }
 
 // ---- For others ----------------------------------------------------------------------------

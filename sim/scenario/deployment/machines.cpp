@@ -25,6 +25,9 @@ constexpr std::array kStallsWithNemesis = {Stalls{0ns, {10'000}}, Stalls{100us, 
 constexpr std::array kStallsWithout = {Stalls{0ns, {10'000}}, Stalls{100us, {100'000}},
                                        Stalls{2ms, {10'000}}, Stalls{500us, {50'000}, 10'000}};
 constexpr std::array<std::int64_t, 4> kProcessors = {1, 1, 2, 4};
+// Rounds are long, and the idle threads of a runtime double their cost on four processors. So their
+// seeds take these numbers in turn.
+constexpr std::array<std::int64_t, 8> kProcessorsOfRounds = {1, 1, 1, 2, 1, 1, 2, 4};
 // A local SSD, a network volume and a spinning disk.
 constexpr std::array kSyncs = {DiskOptions{}.sync, DurationRange{1ms, 4ms},
                                DurationRange{5ms, 20ms}};
@@ -83,6 +86,9 @@ bool draw_system(const Tree& file, std::uint64_t seed, SystemOptions& system,
     if (!states_for(file, role, name)) system.params.set(name, value);
   };
   if (varies_hardware) set("processors", choose(kProcessors, seed, "machine.processors"));
+  if (is_hostile && file.find("nemesis")->find("rounds") != nullptr)
+    set("processors",
+        kProcessorsOfRounds[static_cast<std::size_t>((seed - 1) % kProcessorsOfRounds.size())]);
   if (is_hostile) set("coalesce_timers", true);
   set("crash_window", Duration(is_hostile ? 100ms : 10ms));
   if (!states_for(file, role, "stall")) {

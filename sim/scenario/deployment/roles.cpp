@@ -234,11 +234,13 @@ void ScheduleReader::read_setup(const Tree& list) {
 
 void add_deployments(const Schedule& schedule, Tree& file, const Vocabulary* vocabulary) {
   const ClusterOptions& options = schedule.cluster;
-  if (options.copies != 0) file.find("cluster")->set("replication", member_tree(options.copies));
-  if (options.roles.empty() && !has_setup_phase(options) && options.system.sharding == Sharding{})
-    return;
+  const bool is_plain =
+      options.roles.empty() && !has_setup_phase(options) && options.system.sharding == Sharding{};
+  if (is_plain && options.copies == 0) return;
   if (file.find("cluster") == nullptr) file.set("cluster", make_map({}));
   Tree& cluster = *file.find("cluster");
+  if (options.copies != 0) cluster.set("replication", member_tree(options.copies));
+  if (is_plain) return;
   const auto with_system = [vocabulary](const SystemOptions& system, Tree out) {
     const Tree named = system_tree(system, vocabulary);
     out.set(system.name, named.is_scalar() ? make_map({}) : named.entries.front().value);

@@ -476,7 +476,9 @@ void ScheduleReader::check_whole(const Tree& file) {
     problems_.add(mark_of(file, "limits", file.mark),
                   "`limits.await-system` applies only to a system with `program`");
   }
-  if (schedule_.timeline.empty() && file.find("timeline") == nullptr) {
+  const Tree* const nemesis = file.find("nemesis");
+  const Tree* const rounds = nemesis == nullptr ? nullptr : nemesis->find("rounds");
+  if (schedule_.timeline.empty() && file.find("timeline") == nullptr && rounds == nullptr) {
     problems_.add(file.mark, kNoTimeline);
   }
   check_steps();

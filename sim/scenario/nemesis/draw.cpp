@@ -113,7 +113,10 @@ class Drawer {
   void choose_minority() {
     std::set<NodeId> chosen = named_minority(nemesis_.faults, schedule_);
     std::vector<NodeId> rest = nodes_that(schedule_.cluster, &Role::holds_data);
-    std::erase_if(rest, [&](NodeId node) { return chosen.contains(node); });
+    std::erase_if(rest, [&](NodeId node) {
+      return chosen.contains(node) ||
+             (hides_spares(schedule_.cluster) && !is_initial_member(schedule_.cluster, node));
+    });
     const std::size_t missing = std::max(expendable(schedule_), 1U) - chosen.size();
     for (const NodeId node : draw_nodes(rest, missing, dice_.key("minority", 0)))
       chosen.insert(node);

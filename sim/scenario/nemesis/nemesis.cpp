@@ -246,6 +246,11 @@ class Reader {
     const Tree* const own = own_faults_ == nullptr ? nullptr : own_faults_->find(entry.key);
     fault.is_guarded = is_own() && needs_other_copies(name) && has_class_of(name);
     fault.has_own_every = own != nullptr && own->find("every") != nullptr;
+    if (fault.has_own_every && out_.rounds != 0) {
+      complain(own->find("every")->mark,
+               "with `nemesis.rounds`, the rounds decide how often a fault comes",
+               "remove `every`");
+    }
     fault.has_own_length = own != nullptr && own->find("for") != nullptr;
     if (wanted == "signal" && (other != nullptr ? other->text : entry.key) == "crash") {
       set_value(fault, "signal", make_scalar("KILL", entry.mark));
@@ -503,6 +508,7 @@ class Reader {
     if (out_.faults.empty() && !failed_) {
       Omission reason{.cause = Omission::Cause::inapplicable};
       for (const TestRequest& each : out_.requests) {
+        if (each.kind == RequestKind::step) continue;
         if (each.omission && each.omission->cause > reason.cause) reason = *each.omission;
       }
       complain(section.mark, "the nemesis has no faults",

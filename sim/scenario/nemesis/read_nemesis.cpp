@@ -50,15 +50,16 @@ const Form<Nemesis> ScheduleReader::kNemesis = {
      [](Self& self, const Entry& entry, Nemesis& out) {
        out.keys = self.read_count(entry.value, "keys", kRoundKeysMax);
      }},
-    member<&Nemesis::reads>("reads", "share",
-                            "With `rounds`: the share of reads. Above 0%, clients compete for the "
-                            "keys, as checks of the "
-                            "history need; otherwise a key seldom changes twice in a round"),
+    member<&Nemesis::reads>(
+        "reads", "share",
+        "With `rounds`: the share of reads. Above 0%, clients compete for the "
+        "keys, as checks of the history need; otherwise a key seldom changes twice in a round"),
     member<&Nemesis::deletes>("deletes", "flag", "With `rounds`: clients also delete keys"),
     {"value-size", "size", "With `rounds`: some values are this long (default: all are short)",
      [](Self& self, const Entry& entry, Nemesis& out) {
        out.value_bytes =
            self.read_as<Size>(entry.value, "value-size", ParamType::size).value_or(Size{}).bytes;
+       if (out.value_bytes > (16U << 20U)) self.wrong(entry.value, entry.key, "at most 16MiB");
      }},
 };
 

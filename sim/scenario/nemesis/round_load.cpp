@@ -32,6 +32,7 @@ void RoundLoad::fill(MonotonicTime at) {
 void RoundLoad::begin_round(std::uint32_t round) {
   round_ = round;
   steps_ = 0;
+  deletes_ = nemesis_.deletes;
   next_key_ = static_cast<std::uint32_t>(below(nemesis_.keys));
 }
 
@@ -45,7 +46,7 @@ void RoundLoad::burst(MonotonicTime at, NodeId via, bool conflicts) {
   };
   const bool writes_first = below(2) == 0;
   if (writes_first) write();
-  if (nemesis_.deletes) operate(at, "delete", "keys: [" + take_keys(nemesis_.keys / 18) + ']', via);
+  if (deletes_) operate(at, "delete", "keys: [" + take_keys(nemesis_.keys / 18) + ']', via);
   if (!writes_first) write();
 }
 
@@ -87,6 +88,8 @@ void RoundLoad::steady(MonotonicTime at, Duration length, NodeId via) {
 }
 
 void RoundLoad::end_round(MonotonicTime at) {
+  // The run itself ends with this check.
+  if (round_ == nemesis_.rounds && !has_reads()) return;
   add(at, "check", "wait: converged");
   if (has_reads()) add(at, "read", "read: [" + all_keys() + (has_long_values_ ? ", long-1]" : "]"));
 }

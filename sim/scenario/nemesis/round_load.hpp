@@ -22,6 +22,8 @@ class RoundLoad {
   // Writes the keys with which every round can begin.
   void fill(MonotonicTime at);
   void begin_round(std::uint32_t round);
+  // The bursts in the rest of this round have no deletes.
+  void omit_deletes() { deletes_ = false; }
   // Creates, overwrites and deletes a few keys. With `conflicts`, it also changes a key of the
   // previous burst. `via` may be none.
   void burst(MonotonicTime at, NodeId via, bool conflicts = false);
@@ -55,6 +57,7 @@ class RoundLoad {
   std::uint32_t next_key_ = 0;
   std::uint32_t new_keys_ = 0;
   std::uint32_t last_client_ = 0;
+  bool deletes_ = false;
   bool has_long_values_ = false;
 };
 

@@ -47,10 +47,11 @@ class RoundDrawer {
   std::optional<NemesisDraw> run() {
     std::vector<Card> deck(kDeck.begin(), kDeck.end());
     std::erase_if(deck, [this](const Card& card) {
-      return card != Card{} && std::ranges::none_of(card, [this](auto name) {
-               return find_named(nemesis_.faults, name) != nullptr;
-             });
+      if (card == Card{}) return std::ranges::all_of(nemesis_.faults, changes_members);
+      return std::ranges::none_of(
+          card, [this](auto name) { return find_named(nemesis_.faults, name) != nullptr; });
     });
+    if (deck.empty()) deck.emplace_back();
     end_ = nemesis_.from;
     load_.fill(end_);
     for (round_ = 1; round_ <= nemesis_.rounds; ++round_) {
@@ -100,14 +101,17 @@ class RoundDrawer {
 
   void outage(const NemesisFault& fault, MonotonicTime start) {
     const Duration length = outage_length(fault);
-    const MonotonicTime end = start + length;
-    const Nodes victims = strike(fault, start, length);
     const bool has_two_sides = fault.plugin->nemesis.out == "groups";
+    // Some splits go on after their last writes, while nodes restart out of reach of those.
+    const Duration tail =
+        has_two_sides && !fault.has_own_length && length > notice() && below(2) == 0 ? 4s : 0s;
+    const MonotonicTime end = start + length + tail;
+    const Nodes victims = strike(fault, start, length + tail);
     Nodes others = members_;
     for (const NodeId node : victims) others.erase(node);
     // Before the others can notice the outage, and when they probably have.
     const MonotonicTime early = start + between({1ms, std::min<Duration>(length / 4, 500ms)});
-    const MonotonicTime late = std::max<MonotonicTime>(early, end - 3s);
+    const MonotonicTime late = std::max<MonotonicTime>(early, end - tail - 3s);
     if (below(3) == 0) load_.burst(start - 100ms, server_among(victims));
     for (const MonotonicTime at : std::set{early, late}) {
       if (others.empty()) break;
@@ -117,18 +121,21 @@ class RoundDrawer {
     if (below(3) == 0) load_.bulk(others.empty() ? start - 1s : late, server_among(others));
     if (below(2) == 0 || others.empty()) load_.trickle(end);
     const MonotonicTime after_late = std::min<MonotonicTime>(late + 1s, end);
+    end_ = end;
+    if (tail != 0s) return strike_briefly(one_of(kRestarts), after_late);
     add_other_faults(
         {start, after_late, after_late, end - 100ms, end, end + between({0ns, notice()})});
-    end_ = end;
   }
 
   void change_members(const NemesisFault& fault, MonotonicTime start) {
-    load_.burst(start - 1s, {});
-    if (below(4) == 0) load_.bulk(start - 1s, {});
     end_ = start;
     // Another node misses the change, or the node is dead for a while before it is replaced.
     const NemesisFault* const other =
         below(2) == 0 ? nullptr : one_of(below(3) == 0 ? Card{"split"} : kStops);
+    // After a delete, CopyGuard would hold the change back until the other node has returned.
+    if (other != nullptr && fault.plugin->traits.removes_member) load_.omit_deletes();
+    load_.burst(start - 1s, {});
+    if (below(4) == 0) load_.bulk(start - 1s, {});
     Nodes target;
     if (other != nullptr) {
       const Duration length = outage_length(*other);
@@ -193,11 +200,11 @@ class RoundDrawer {
                                                 {longer.max, std::max(minute, longer.max)},
                                                 shorter,
                                                 longer,
-                                                {minute, 2 * minute},
+                                                {minute, 2 * minute - 4s},
                                                 {shorter.max, longer.min},
                                                 longer};
     constexpr std::array<DurationRange, 8> kUnknown = {
-        {{1s, 2s}, {8s, 16s}, {16s, 1min}, {1s, 4s}, {4s, 8s}, {1min, 2min}, {2s, 6s}, {4s, 10s}}};
+        {{1s, 2s}, {8s, 16s}, {16s, 1min}, {1s, 4s}, {4s, 8s}, {1min, 116s}, {2s, 6s}, {4s, 10s}}};
     // Like the faults, the lengths come in turn.
     const auto turn =
         static_cast<std::size_t>((variation_.strikes * 3 + 6 + outages_++) % known.size());
@@ -248,6 +255,8 @@ class RoundDrawer {
       const Tree choice = choices.at(below(static_cast<std::size_t>(choices.count)));
       out = name_hosts(choice, all, schedule_, dice_.key("rounds", ++draws_));
       const Nodes hit = nodes_hit(out, schedule_).nodes;
+      // An eventually consistent store may have no leader to hit.
+      if (hit.empty() && nemesis_.reads.ppm == 0) continue;
       if (std::ranges::includes(allowed, hit) && std::ranges::includes(hit, wanted)) break;
     }
     return out;

@@ -91,7 +91,7 @@ TEST_CASE("a copy of any built-in scenario means the same elsewhere, and each is
           doctest::test_suite("extended")) {
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
     const std::string name(file.name);
-    if (name.starts_with("maelstrom/")) continue;  // what runs there is said elsewhere
+    if (name.starts_with("maelstrom/") || name.starts_with("servers/")) continue;  // no system
     const auto built_in = sim::load_scenario("builtin:" + name, app::vocabulary());
     const auto copy = sim::read_scenario("nowhere/" + fs::path(name).filename().string(),
                                          app::copy_of(file), app::vocabulary());

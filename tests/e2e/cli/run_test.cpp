@@ -61,7 +61,8 @@ TEST_CASE("run prints one screen by default, and the full report with -v") {
 TEST_CASE("run prints at most 35 lines for every built-in scenario" *
           doctest::test_suite("extended")) {
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
-    if (file.name.starts_with("maelstrom/")) continue;  // they need a program
+    if (file.name.starts_with("maelstrom/") || file.name.starts_with("servers/"))
+      continue;  // they need a program
     std::vector<std::string> words = {"run", "builtin:" + std::string(file.name), "--no-expect"};
     // At full size, it takes a minute.
     if (file.name == "compare/production.yaml")

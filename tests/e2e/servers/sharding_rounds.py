@@ -97,10 +97,10 @@ class Draws(Sharded):
         for tolerates in ALL, "replacements":
             with self.subTest(tolerates):
                 for steps in self.draws(tolerates, seeds=4):
-                    for part in "\n".join(steps).split("wait: converged")[-6:-1]:
+                    for part in "\n".join(steps).split("wait: converged")[-5:]:
                         self.assertRegex(part, "write:|delete:")
                         self.assertIn("nemesis-", part)
-                    self.assertIn("wait: converged", steps[-1])
+                    self.assertEqual(sum("wait: converged" in each for each in steps), 5)  # the run ends with a sixth
 
     def test_splits_have_groups_of_any_size_which_both_take_writes(self):
         sizes = set()

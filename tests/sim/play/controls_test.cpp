@@ -57,7 +57,8 @@ TEST_CASE("a control of the latency keeps the rest of its distribution") {
 TEST_CASE("in every built-in scenario, controls that are set to what they show change nothing" *
           doctest::test_suite("extended")) {
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
-    if (file.name.starts_with("maelstrom/")) continue;  // they wait for a program
+    if (file.name.starts_with("maelstrom/") || file.name.starts_with("servers/"))
+      continue;  // they wait for a program
     CAPTURE(std::string(file.name));
     Setup setup{.file = sim::full_name(file)};
     const auto loaded = load(setup);

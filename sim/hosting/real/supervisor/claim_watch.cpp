@@ -33,7 +33,7 @@ void ClaimWatch::ask() {
     is_asking_ = false;
     answered_ = node_.now();
     if (!has_succeeded)
-      return plan(std::clamp<Duration>(Duration(answered_ - started_) / 4, 2ms, 500ms));
+      return plan(std::clamp<Duration>(Duration(answered_ - started_) / 2, 4ms, 500ms));
     is_watching_ = false;
     node_.machine().log_coded({kRepairClaimed, "rejoin: the node claims to be repaired"});
   });

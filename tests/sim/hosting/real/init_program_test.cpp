@@ -146,7 +146,7 @@ TEST_CASE("init finds how a server is asked, and starts it from where it lies" *
   const Tries tries;
   const Tried json = tries.init("'python3 server.py json {data}/log'", "json");
   CHECK(has(json.scenario, "value: /node/value\n"));
-  CHECK(has(json.scenario, "folder: \"..\"\n"));
+  CHECK(has(json.scenario, "folder: ..\n"));
   const Tried redis = tries.init("'python3 server.py redis {data}/log'", "redis");
   CHECK(has(redis.scenario, R"(read: "redis :6379 GET {key}")"));
   for (const char* const file : {"json/scenario.yaml", "redis/scenario.yaml"}) {
@@ -156,7 +156,7 @@ TEST_CASE("init finds how a server is asked, and starts it from where it lies" *
   }
 }
 
-TEST_CASE("a scenario for a server that nobody knows how to ask runs, too" *
+TEST_CASE("a scenario for a server that nobody knows how to ask names the missing requests" *
           doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const Tries tries;
@@ -166,9 +166,9 @@ TEST_CASE("a scenario for a server that nobody knows how to ask runs, too" *
   CHECK(has(tried.scenario, "# read: "));
   const test::Finished run =
       tries.run("run scenario.yaml -v --seed " + std::to_string(test_seed()));
-  CAPTURE(run.out);
-  CHECK(run.status == 0);
-  CHECK(has(run.out, "programs-behave"));
+  CAPTURE(run.err);
+  CHECK(run.status == 2);
+  CHECK(has(run.err, "the test needs requests"));
 }
 
 TEST_CASE("init says why it can write no scenario for a program, and writes none" *
