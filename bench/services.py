@@ -94,7 +94,8 @@ def search(rejoin: str, service: str, scenario: str, bug: str, folder: Path) -> 
     os.link(folder.parent / service, folder / service)
     flag = f" -bugs {bug}" if bug else ""
     (folder / "scenario.yaml").write_text(scenario.replace(f"./{service}", f"./{service}{flag}"))
-    limit = ["-x", "--max-time", f"{SECONDS_MAX}s"] if bug else ["--runs", "30"]
+    # The flag counts real time, which is a little more.
+    limit = ["-x", "--max-time", f"{SECONDS_MAX + 10}s"] if bug else ["--runs", "30"]
     output, seconds = run([rejoin, "fuzz", "scenario.yaml", "-j", "1", "--no-shrink", *limit], folder)
     verdict = re.search(r"^(PASS|FAIL) .*? of (\d+) seed", output, re.MULTILINE | re.DOTALL)
     if verdict is None:

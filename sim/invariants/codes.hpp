@@ -23,6 +23,6 @@ inline constexpr const char* kFieldSymptom = "symptom";
 // `false` if the violation is a direct read at a node that does not own the key; otherwise absent.
 inline constexpr const char* kFieldOwner = "owner";
 // The reason for which the client rejected the response to the operation concerned, if it did.
-inline constexpr const char* kFieldRejected = "rejected";
+inline constexpr const char* kFieldRejected = "rejection";
 
 }  // namespace rejoin::sim

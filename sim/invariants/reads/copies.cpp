@@ -59,8 +59,11 @@ class Assessment {
         census_.copies == 0 ? reads_.size() + census_.down.size() : census_.copies;
     const std::size_t serving = census_.knows_owners ? out_.answers.size() : needed();
     const bool is_whole = !reads_.empty() && census_.down.empty() && !census_.has_faults;
+    const bool have_all_answered =
+        out_.unread.empty() ||
+        (is_whole && !out_.answers.empty() && std::ranges::all_of(out_.unread, &CopyRead::disowns));
     const bool is_lost =
-        out_.unread.empty() && (is_whole || (!out_.answers.empty() && 2 * serving >= owners));
+        have_all_answered && (is_whole || (!out_.answers.empty() && 2 * serving >= owners));
     out_.fate = {is_lost ? WriteFate::State::lost : WriteFate::State::unavailable, missed};
   }
 
@@ -83,9 +86,12 @@ class Assessment {
   }
 
   void compare_replicas() {
+    // A system that has its own answer for "not mine" means "not ready" by any other refusal.
+    const bool can_disown = std::ranges::any_of(reads_, &CopyRead::disowns);
     for (const CopyRead* const each : out_.unread) {
-      if (each->read.result == ResultKind::none && out_.undecided_by == nullptr)
-        out_.undecided_by = each;
+      const bool is_needed =
+          each->read.result == ResultKind::none || (can_disown && !each->disowns);
+      if (is_needed && out_.undecided_by == nullptr) out_.undecided_by = each;
     }
     out_.is_compared = out_.answers.size() >= 2;
     if (out_.is_compared) find_wrong();
@@ -104,7 +110,9 @@ class Assessment {
     }
     compare_lists();
     if (out_.defects.empty() && out_.answers.size() + out_.unread.size() < needed())
-      add_shortage("too-few-owners", "answered as owners of", out_.answers.size());
+      add_shortage("too-few-owners",
+                   out_.answers.size() == 1 ? "answered as an owner of" : "answered as owners of",
+                   out_.answers.size());
     out_.is_settled =
         !out_.diverges() && out_.unread.empty() && best_copies_ == out_.answers.size();
   }

@@ -24,8 +24,8 @@ std::string percent(std::uint32_t ppm) {
 
 void RoundLoad::fill(MonotonicTime at) {
   add(at, "write", "write: " + all_keys());
-  // A wrong `value` shows only in the reads of a client.
-  add(at, "read", "read: key-1");
+  // A wrong `value` shows only in the reads of a client, which a node may refuse as not its own.
+  add(at, "read", "read: key-1..key-" + std::to_string(std::min(nemesis_.keys, 24U)));
   add(at, "check", "wait: converged");
 }
 
@@ -50,13 +50,13 @@ void RoundLoad::burst(MonotonicTime at, NodeId via, bool conflicts) {
   if (!writes_first) write();
 }
 
-void RoundLoad::trickle(MonotonicTime at) {
-  if (has_reads()) return steady(at, 2s);
+void RoundLoad::trickle(MonotonicTime at, NodeId via) {
+  if (has_reads()) return steady(at, 2s, via);
   constexpr std::array<Duration, 4> kLengths = {40ms, 300ms, 1500ms, 3s};
   const std::uint32_t count = std::max(nemesis_.keys / 4, 1U);
   const Duration pause =
       rounded_draw(kLengths[static_cast<std::size_t>(below(kLengths.size()))] / count);
-  operate(at, "write", "keys: [" + take_keys(count) + "], every: " + rejoin::to_text(pause), {});
+  operate(at, "write", "keys: [" + take_keys(count) + "], every: " + rejoin::to_text(pause), via);
 }
 
 void RoundLoad::bulk(MonotonicTime at, NodeId via) {

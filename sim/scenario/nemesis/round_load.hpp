@@ -28,7 +28,7 @@ class RoundLoad {
   // previous burst. `via` may be none.
   void burst(MonotonicTime at, NodeId via, bool conflicts = false);
   // Writes for up to three seconds, while data probably moves.
-  void trickle(MonotonicTime at);
+  void trickle(MonotonicTime at, NodeId via = {});
   // Writes one very long value, or enough long ones to make a store compact its log.
   void bulk(MonotonicTime at, NodeId via);
   // Keeps two clients busy.

@@ -19,6 +19,8 @@ using Card = std::array<std::string_view, 4>;
 constexpr Card kStops = {"kill", "kill", "power-loss", "stop"};
 constexpr Card kRestarts = {"kill", "power-loss", "cluster-kill", "cluster-power-loss"};
 constexpr Card kClusterRestarts = {"cluster-kill", "cluster-power-loss", "cluster-power-loss"};
+// A restart of all nodes tests both sides at once.
+constexpr Card kRestartsInSplit = {"kill", "cluster-kill", "cluster-kill", "cluster-power-loss"};
 constexpr Card kCuts = {"long-isolation", "isolate", "pause"};
 constexpr std::array<Card, 11> kDeck = {
     kStops, Card{"split"},    Card{"scale-out"}, Card{}, Card{"split"}, Card{"replacement"},
@@ -82,6 +84,7 @@ class RoundDrawer {
     dice_.turn_to(end_, nullptr);
     load_.begin_round(round_);
     strikes_ = 0;
+    may_aim_ = true;
     // An aimed crash may come a second early.
     const MonotonicTime start = end_ + 1100ms;
     const NemesisFault* const main = one_of(card);
@@ -102,13 +105,16 @@ class RoundDrawer {
   void outage(const NemesisFault& fault, MonotonicTime start) {
     const Duration length = outage_length(fault);
     const bool has_two_sides = fault.plugin->nemesis.out == "groups";
+    // A restart can cure what a long outage has broken, so most of those get no other fault.
+    const bool is_alone = length >= 1min && below(3) != 0;
     // Some splits go on after their last writes, while nodes restart out of reach of those.
     const Duration tail =
-        has_two_sides && !fault.has_own_length && length > notice() && below(2) == 0 ? 4s : 0s;
+        has_two_sides && !is_alone && !fault.has_own_length && length > notice() && below(4) != 0
+            ? 4s
+            : 0s;
     const MonotonicTime end = start + length + tail;
     const Nodes victims = strike(fault, start, length + tail);
-    Nodes others = members_;
-    for (const NodeId node : victims) others.erase(node);
+    const Nodes others = members_except(victims);
     // Before the others can notice the outage, and when they probably have.
     const MonotonicTime early = start + between({1ms, std::min<Duration>(length / 4, 500ms)});
     const MonotonicTime late = std::max<MonotonicTime>(early, end - tail - 3s);
@@ -122,7 +128,11 @@ class RoundDrawer {
     if (below(2) == 0 || others.empty()) load_.trickle(end);
     const MonotonicTime after_late = std::min<MonotonicTime>(late + 1s, end);
     end_ = end;
-    if (tail != 0s) return strike_briefly(one_of(kRestarts), after_late);
+    if (is_alone) return;
+    if (tail != 0s) {
+      may_aim_ = false;  // An aimed crash would come before most of those writes.
+      return strike_briefly(one_of(kRestartsInSplit), after_late);
+    }
     add_other_faults(
         {start, after_late, after_late, end - 100ms, end, end + between({0ns, notice()})});
   }
@@ -137,15 +147,24 @@ class RoundDrawer {
     load_.burst(start - 1s, {});
     if (below(4) == 0) load_.bulk(start - 1s, {});
     Nodes target;
+    NodeId via;
     if (other != nullptr) {
       const Duration length = outage_length(*other);
       const Nodes victims = strike(*other, start, length);
-      end_ = start + std::max<Duration>(length - between({500ms, 2s}), 100ms);
-      load_.burst(std::max<MonotonicTime>(start, end_ - 1s), {});
       if (fault.plugin->traits.starts && victims.size() == 1) target = victims;
+      // The change begins before the outage is noticed, or just before it ends.
+      const Duration until =
+          target.empty() && below(2) == 0 ? std::min(length, notice() / 2) : length;
+      end_ = start + std::max<Duration>(until - between({500ms, 2s}), 100ms);
+      via = server_among(members_except(victims));
+      // A node that is down cannot leave.
+      if (fault.plugin->traits.removes_member && other->plugin->traits.ended_by_start &&
+          !via.is_none())
+        target = {via};
+      load_.burst(std::max<MonotonicTime>(start, end_ - 1s), via);
     }
     strike(fault, end_, {}, target);
-    load_.trickle(end_);
+    load_.trickle(end_, via);
     if (other == nullptr) add_other_faults({end_, end_ + between({0ns, 2s})});
   }
 
@@ -153,6 +172,10 @@ class RoundDrawer {
     constexpr Duration kLength = 6s;
     Nemesis part = nemesis_;
     std::erase_if(part.faults, changes_members);
+    for (NemesisFault& each : part.faults) {
+      // Such a fault would hardly ever fit in.
+      if (each.every.min > kLength / 2) each.every = {each.every.min / 2, each.every.max / 2};
+    }
     part.from = start - 1s;
     part.until = end_ = part.from + kLength;
     load_.steady(part.from, kLength);
@@ -197,9 +220,9 @@ class RoundDrawer {
     const Duration minute = std::max<Duration>(1min, 3 * n);
     const std::array<DurationRange, 8> known = {shorter,
                                                 longer,
+                                                {minute, minute * 5 / 4},
                                                 {longer.max, std::max(minute, longer.max)},
                                                 shorter,
-                                                longer,
                                                 {minute, 2 * minute - 4s},
                                                 {shorter.max, longer.min},
                                                 longer};
@@ -224,6 +247,12 @@ class RoundDrawer {
       all.push_back(fault);
     }
     return all.empty() ? nullptr : all[below(all.size())];
+  }
+
+  [[nodiscard]] Nodes members_except(const Nodes& nodes) const {
+    Nodes out = members_;
+    for (const NodeId node : nodes) out.erase(node);
+    return out;
   }
 
   // None leaves the choice to the client.
@@ -283,6 +312,7 @@ class RoundDrawer {
     part.from = at - kMargin;
     part.until = at + length + kMargin;
     part.aims_at_end = false;
+    if (!may_aim_) part.aim = {};
     const std::size_t first = steps_.size();
     draw_part(part);
     last_fault_end_ = std::max(last_fault_end_, at + length);
@@ -339,6 +369,7 @@ class RoundDrawer {
   std::uint64_t outages_ = 0;
   std::uint64_t draws_ = 0;
   bool has_restart_ = false;  // in the last round
+  bool may_aim_ = true;       // in the rest of this round
   bool has_too_many_ = false;
 };
 

@@ -24,10 +24,14 @@ class Ownership(Sharded):
         self.assertEqual({each["invariant"] for each in report["violations"]}, {CONVERGE})
         self.assertIn("cluster.replication", str(report["warnings"]))
 
+    def test_a_stuck_owner_and_a_total_loss_show_even_without_a_number_of_copies(self):
+        self.assertRegex(self.not_passing(scenario(program("stuck=3"), copies=0)), "^UNKNOWN .*node-3.*503")
+        self.violation(SURVIVE, scenario(program(), LOAD, "after: 1s, crash: nodes, for: 1s", copies=0))
+
     def test_a_short_limit_does_not_skip_the_reads(self):
         for system in program("stuck=3"), library("stuck"):
             with self.subTest(next(iter(system))):
-                self.violation(CONVERGE, scenario(system, settle="1s"))
+                self.assertRegex(self.not_passing(scenario(system, settle="1s")), f"^UNKNOWN .*{CONVERGE}.*limits.settle")
 
     def test_a_stale_owner_fails(self):
         self.assertIn("node-2", self.violation(CONVERGE, scenario(program("keeps-first=2"), LOAD, OVERWRITE))["says"])
@@ -79,6 +83,10 @@ class Answers(Sharded):
 
 
 class Owners(Sharded):
+    def test_an_unrelated_empty_list_does_not_mean_that_nobody_owns_the_key(self):
+        text = scenario(program("shape=opaque-with-errors foreign=404", owners=OWNERS))
+        self.assertRegex(self.not_passing(text), "^UNKNOWN .*names no node")
+
     def test_each_shape_of_reply_selects_the_owners(self):
         shapes = dict.fromkeys(("names", "numbers", "lines", "addresses", "objects", "labelled"), OWNERS)
         for shape, owners in {**shapes, "ambiguous": {"request": OWNERS, "output": "/ring/holders"}}.items():
@@ -150,6 +158,9 @@ class Claims(Sharded):
 
     def test_a_claim_that_never_comes_is_no_pass(self):
         self.assertIn("never passed `repaired`", self.not_passing(self.restart("", repaired={"logged": "typo"})))
+
+    def test_an_owner_that_never_passes_the_probe_of_the_others_fails(self):
+        self.assertEqual(self.violation(CONVERGE, self.restart("never-claims=2", repaired=SYNCED))["code"], "never-ready")
 
     def test_without_a_claim_the_report_says_how_long_a_node_was_stale(self):
         fields = warnings(self.passing(self.restart("sync=1.5")))["stale-after-return"]["fields"]

@@ -47,6 +47,12 @@ class Leaving(Sharded):
             self.assertEqual(effects(self.passing(self.leaving("busy=3", leave=order)), "leave"), 1)
             self.assertRegex(self.not_passing(self.leaving("busy=999", leave=order)), "drain.*409")
 
+    def test_the_remaining_members_need_all_copies(self):
+        self.assertEqual(self.violation(CONVERGE, scenario(program(), LOAD, LEAVE))["code"], "too-few-owners")
+
+    def test_a_key_whose_owners_have_all_left_is_lost(self):
+        self.violation(SURVIVE, self.leaving(""))
+
     def test_a_node_that_stays_after_its_drain_is_stopped(self):
         report = self.passing(self.leaving("lingers", leave=DRAIN))
         self.assertEqual(effects(report, "leave"), 1)
@@ -97,6 +103,11 @@ class Guards(Sharded):
         wipes = (f"at: 3500ms, restart: {{ target: node-{n}, wipe: true }}{self.GUARD}" for n in (1, 2, 3))
         self.assertEqual(effects(self.passing(self.steps(*wipes)), "restart"), 3)
 
+    def test_a_read_that_may_be_forwarded_proves_no_copy(self):
+        system = program()
+        del system["direct-read"]
+        self.assertEqual(effects(self.passing(scenario(system, LOAD, self.WIPE + self.GUARD)), "restart"), 0)
+
     def test_the_only_owner_in_a_program_is_not_wiped(self):
         for copies in 1, 2:
             report = self.passing(scenario(program(f"copies={copies}"), LOAD, self.WIPE + self.GUARD, copies=copies))
@@ -131,6 +142,14 @@ class Steps(Sharded):
             ended = step(report, "next")["at_ns"] / SECOND
             self.assertTrue(period < ended < period * 1.25 + 0.5, ended)
             self.assertAlmostEqual(step(report, "later")["at_ns"] / SECOND - ended, 2, delta=0.3)
+
+    def test_a_wait_holds_back_only_the_ends_of_later_faults(self):
+        steps = (LOAD, "label: early, at: 2s, isolate: node-1", "at: 2s, on: node-2, run: sleep 9",
+                 "at: 3s, wait: converged", "label: first, at: 4s, end: early",
+                 "label: late, at: 5s, isolate: node-1", "label: second, at: 6s, end: late")
+        report = self.passing(scenario(program("notice=99"), *steps))
+        self.assertLess(step(report, "first")["at_ns"], 6 * SECOND)
+        self.assertGreater(step(report, "second")["at_ns"], 13 * SECOND)
 
     def test_a_later_write_does_not_hide_a_failed_wait(self):
         steps = [LOAD, "at: 3s, delete: key-1", "wait: converged", "write: key-1"]

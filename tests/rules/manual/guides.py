@@ -20,7 +20,8 @@ GUIDES = [MANUAL / "tutorial.md", MANUAL / "reference/causes.md", *sorted((MANUA
 PAGES = [ROOT / "README.md", *sorted(MANUAL.rglob("*.md"))]
 # A run of an unmodified program depends on the versions of its interpreter and libraries. The
 # output in these guides is generated too, but only its verdicts and exit statuses must match.
-HOST_DEPENDENT = {"clusters.md", "debug-servers.md", "eventual-store.md", "maelstrom.md", "servers.md"}
+HOST_DEPENDENT = {"clusters.md", "debug-servers.md", "eventual-store.md", "maelstrom.md", "servers.md",
+                  "sharded-service.md"}
 OUTPUT_LINES_MIN = 3
 TIMEOUT_SECONDS = 300
 INVALID_INPUT = 2
@@ -49,6 +50,8 @@ class Session:
         self.environment = {
             "PATH": f"{scratch}{os.pathsep}{os.environ['PATH']}",
             "HOME": os.environ.get("HOME", str(scratch)),
+            # Go may have to download modules.
+            **{name: value for name, value in os.environ.items() if re.match(r"GO|SSL_CERT_|(?i:\w+_proxy)", name)},
             "BROWSER": "true",
             "GIT_CEILING_DIRECTORIES": str(scratch),
         }

@@ -72,6 +72,8 @@ def heartbeat():
 
 
 def claim():
+    if is_mine("never-claims"):
+        return
     flags.add("synced")
     print("caught up", flush=True)
 
@@ -95,6 +97,7 @@ def list_owners(key):
         "objects": {"key": key, "epoch": 3, "replicas": [{"id": name, "weight": 3} for name in names]},
         "labelled": {"self": f"node-{ME}", "owners": names},
         "ambiguous": {"members": [f"node-{n}" for n in PEERS], "ring": {"holders": names}},
+        "opaque-with-errors": {"errors": [], "replicas": ["alpha", "beta"]},
         "opaque": ["alpha", "beta"],
     }
     return str(shapes[TRAITS.get("shape", "names")]).replace("'", '"')
