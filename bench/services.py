@@ -22,7 +22,7 @@ PROGRAMS = {
     "shardkv": "./shardkv -name {node} -addr {address}:7000 -data {data} "
                "-seeds 10.0.0.1:7000,10.0.0.2:7000,10.0.0.3:7000",
 }
-INIT_SETTINGS = {
+INIT_SETTINGS: dict[str, list[str]] = {
     "logkv": [],
     "shardkv": ["cluster.nodes=5", "cluster.replication=3",
                 'cluster.system.direct-read=POST :7000/v1/local {"key": "{key}"}',
@@ -143,9 +143,9 @@ def measure(new: str, old: str | None, pattern: str, shrinks: bool, work: Path, 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("rejoin", type=os.path.abspath)
+    parser.add_argument("rejoin")
     parser.add_argument("pattern", nargs="?", default="", help="of names such as shardkv.join-once and logkv.none")
-    parser.add_argument("--old", type=os.path.abspath, help="also search with this build of simulation version 15")
+    parser.add_argument("--old", help="also search with this build of simulation version 15")
     parser.add_argument("--shrink", action="store_true", help="also shrink the failures")
     parser.add_argument("--keep", metavar="DIR", help="keep the scenarios, reports and failures here")
     parser.add_argument("--jobs", type=int, default=1, help="run this many searches at a time")
@@ -153,7 +153,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as temporary:
         work = Path(flags.keep or temporary).resolve()
         work.mkdir(parents=True, exist_ok=True)
-        measure(flags.rejoin, flags.old, flags.pattern, flags.shrink, work, flags.jobs)
+        old = flags.old and os.path.abspath(flags.old)
+        measure(os.path.abspath(flags.rejoin), old, flags.pattern, flags.shrink, work, flags.jobs)
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@ inline bool is_scenario(const std::filesystem::path& file) {
   const std::string path = "/" + file.generic_string();
   return file.extension() == ".yaml" && path.find("/systems/libraft/") == std::string::npos &&
          path.find("/scenarios/maelstrom/") == std::string::npos &&
+         path.find("/scenarios/servers/") == std::string::npos &&
          path.find("/scenarios/strategies/") == std::string::npos &&
          path.find("/scenarios/real/") == std::string::npos;
 }

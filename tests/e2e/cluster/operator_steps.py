@@ -130,7 +130,7 @@ check: [linearizable]
 expect: { violates: [linearizable] }
 """
         self.passing(steps)
-        self.rejected("is for the built-in node", steps + "nemesis: { faults: { leave: true } }\n", "cluster.nodes=5")
+        self.rejected("is for the built-in node", steps + "nemesis: { faults: { remove: true } }\n", "cluster.nodes=5")
 
 
 class SecondCluster(Case):

@@ -224,7 +224,7 @@ TEST_CASE("what a system cannot do or does not show is refused before the run") 
         "one");
   CHECK(complaint("timeline: [{ label: c, crash: member }]\n").empty());
   CHECK(complaint("timeline: [{ label: w, write: k }, { label: c, crash: owner(k) }]\n") ==
-        "only the built-in node has owners and primaries");
+        "the owners of a key are unknown without `cluster.system.owners`");
   CHECK(complaint("timeline: [{ label: m, move: node-1 }]\n") == "move is for the built-in node");
   CHECK(complaint("timeline: [{ label: m, restart: { target: node-1, wipe: data } }]\n") ==
         "only the built-in node separates consensus files from data files");

@@ -17,7 +17,7 @@ function scenario_list(chosen: Chosen, { scenarios }: Catalogue): HTMLElement {
   const folders = new Map<string, HTMLElement>();
   for (const { file, about } of scenarios) {
     const [, label = 'base', name] = /^builtin:(?:(.*)\/)?(.*)\.yaml$/.exec(file)!;
-    if (label === 'maelstrom') continue; // they wait for a program
+    if (label === 'maelstrom' || label === 'servers') continue; // they wait for a program
     if (!folders.has(label)) folders.set(label, select.appendChild(h('optgroup', { label })));
     folders
       .get(label)!
