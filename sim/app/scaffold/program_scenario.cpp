@@ -91,7 +91,9 @@ class Author {
       need("owners", "GET :@/owners/{key}",
            "copies are only counted, unless other nodes answer 421");
     need("leave", "POST :@/drain", "a node leaves by SIGTERM");
-    need("notices-after", "15s", "outages last from a second to two minutes");
+    need("notices-after", "15s",
+         has("owners") ? "outages last from a second to two minutes (no dead node left the owners)"
+                       : "outages last from a second to two minutes");
   }
 
   void write_cluster(const std::string& program_folder) {

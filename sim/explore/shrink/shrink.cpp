@@ -28,6 +28,7 @@ constexpr int kInexactConfirmations = 12;
 constexpr std::size_t kFewFaults = 3;
 constexpr std::size_t kFewOperations = 10;
 constexpr std::uint64_t kOtherSeeds = 24;
+constexpr int kLastRuns = 3;  // They confirm the result, and describe it.
 
 // But for what happens in it.
 bool is_same_world(Schedule a, Schedule b) {
@@ -282,7 +283,7 @@ class Shrinker {
   [[nodiscard]] bool is_out_of_time() const {
     const std::optional<Duration> budget = default_budget(schedule_);
     if (!options_.time_max && !budget) return false;
-    const Duration spent = Clock::now() - began_;
+    const Duration spent = Clock::now() - began_ + reserve_;
     if (options_.time_max) return spent >= *options_.time_max;
     return runs_ >= kBudgetRunsMin &&
            spent * static_cast<std::int64_t>(batch() * options_.budget_shares) >= *budget;
@@ -365,6 +366,7 @@ class Shrinker {
   std::optional<std::size_t> take_first(std::span<Schedule> candidates) {
     std::vector<bool> shows(candidates.size());
     std::vector<Trial> trials(candidates.size());
+    const Clock::time_point started = has_long_runs_ ? Clock::now() : began_;
     for (int attempt = 0; attempt < (is_inexact_ ? kInexactAttempts : 1); ++attempt) {
       for (std::size_t i = 0; i < candidates.size() && !shows[i]; ++i) {
         if (!check_schedule(candidates[i]).empty() || !ground_.holds(candidates[i]) ||
@@ -390,6 +392,7 @@ class Shrinker {
         continue;
       schedule_ = std::move(candidates[i]);
       latest_ = std::move(trials[i]);
+      if (has_long_runs_) reserve_ = kLastRuns * (Clock::now() - started);
       if (options_.progress) options_.progress(schedule_, runs_);
       return i;
     }
@@ -418,7 +421,8 @@ class Shrinker {
   std::optional<Trial> shows_twice(const Schedule& schedule) {
     // A real program can be inexact without a warning, for example by executing rdrand.
     const bool is_external = !capabilities_of(schedule).is_predictable;
-    int shown = 0;
+    // The caller has seen the original fail, and a second run of all its rounds would be costly.
+    int shown = has_long_runs_ && !confirmed_ ? 1 : 0;
     std::string digest;
     std::vector<Trial> trials;
     for (int run = 0; run < (is_inexact_ ? kInexactConfirmations : 2); ++run) {
@@ -456,6 +460,8 @@ class Shrinker {
   // The playground has no clock, and needs none without a limit.
   const Clock::time_point began_ =
       options_.time_max || default_budget(schedule_) ? Clock::now() : Clock::time_point();
+  const bool has_long_runs_ = has_rounds(schedule_);
+  Duration reserve_{};  // of the budget, for kLastRuns
   bool is_frugal_ = false;
   bool is_inexact_ = false;  // runs of one schedule can differ
 };

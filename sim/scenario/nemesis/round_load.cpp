@@ -91,6 +91,9 @@ void RoundLoad::end_round(MonotonicTime at) {
   // The run itself ends with this check.
   if (round_ == nemesis_.rounds && !has_reads()) return;
   add(at, "check", "wait: converged");
+  // A system that starts slowly may have refused all the first reads.
+  if (!has_reads() && round_ + 1 == nemesis_.rounds)
+    add(at + 1ms, "read", "read: key-1..key-" + std::to_string(std::min(nemesis_.keys, 6U)));
   if (has_reads()) add(at, "read", "read: [" + all_keys() + (has_long_values_ ? ", long-1]" : "]"));
 }
 
