@@ -1,3 +1,4 @@
+#!/bin/sh
 # Run `sh init.sh` in a copy of this folder to write scenario.yaml for `rejoin fuzz`.
 seeds=10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400
 rejoin init --consistency eventual \

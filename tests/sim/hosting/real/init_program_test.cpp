@@ -152,7 +152,7 @@ TEST_CASE("init finds how a server is asked, and starts it from where it lies" *
   for (const char* const file : {"json/scenario.yaml", "redis/scenario.yaml"}) {
     const test::Finished run = tries.run_until_it_fails(file);
     CAPTURE(run.out);
-    CHECK(has(run.out, "violated linearizable"));
+    CHECK(has(run.out, "Not linearizable: "));
   }
 }
 
