@@ -6,7 +6,7 @@
 #include "model/schedule.hpp"
 #include "model/system.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
 

@@ -12,7 +12,7 @@
 #include "sim/explore/shrink/focus.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/observers/coverage.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "sim/run/verify/canonical.hpp"
 
 namespace rejoin::sim {

@@ -20,7 +20,7 @@ namespace rejoin::sim {
 
 struct WrongRead;  // sim/run/causes/why.hpp
 
-class RunObserver;  // sim/run/observers/observer.hpp
+class RunObserver;  // sim/run/base/observer.hpp
 class Provenance;
 struct Reached;
 struct Sightings;

@@ -10,7 +10,7 @@
 #include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/run/tables.hpp"
-#include "sim/run/descriptions.hpp"
+#include "sim/run/base/descriptions.hpp"
 #include "tests/reports/hand_record.hpp"
 
 namespace rejoin::reports::transactions_test {

@@ -33,7 +33,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/validate/check.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "sim/scenario/builtin.hpp"
 
 namespace rejoin::app::run_command {

@@ -6,8 +6,8 @@
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
-#include "sim/run/accounting.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/run/verdict/accounting.hpp"
 
 namespace rejoin::app::validate_command {
 namespace {

@@ -5,7 +5,7 @@
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/hosting/captures.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::app {

@@ -11,7 +11,7 @@
 #include "protocols/node/component.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/app/cli/commands.hpp"
-#include "sim/run/descriptions.hpp"
+#include "sim/run/base/descriptions.hpp"
 
 namespace rejoin::app {
 

@@ -16,7 +16,7 @@
 #include "sim/explore/trial.hpp"
 #include "sim/run/systems/builtin/upkeep.hpp"
 #include "sim/run/systems/promises.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
 

@@ -7,7 +7,7 @@
 #include "model/text/listing.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
 

@@ -10,7 +10,7 @@
 #include "model/roles.hpp"
 #include "model/text/listing.hpp"
 #include "model/wire.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/timeline/start_wait.hpp"
 
 namespace rejoin::sim {

@@ -12,7 +12,7 @@
 #include "protocols/sync/mechanism.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "sim/scenario/deployment/machines.hpp"
 #include "sim/scenario/features/feature_space.hpp"
 #include "sim/scenario/format/fields.hpp"

@@ -8,7 +8,7 @@
 #include "model/system.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
-#include "sim/run/timeline/targets.hpp"
+#include "sim/run/base/targets.hpp"
 
 namespace rejoin::sim {
 

@@ -14,7 +14,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 
 namespace rejoin::sim {
 

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
 namespace rejoin::sim {

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "model/hash.hpp"
-#include "sim/run/descriptions.hpp"
+#include "sim/run/base/descriptions.hpp"
 #include "sim/run/systems/builtin/long_run.hpp"
 
 namespace rejoin::sim {

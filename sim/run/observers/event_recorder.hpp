@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "model/records/run_events.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/observers/replica_times.hpp"
 
 namespace rejoin::sim {

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 
 namespace rejoin::sim {
 

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/run/base/observer.hpp"
 #include "sim/run/observers/coverage.hpp"
-#include "sim/run/observers/observer.hpp"
 #include "sim/run/observers/sightings.hpp"
 #include "sim/run/run.hpp"
 

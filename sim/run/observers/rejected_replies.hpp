@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 
 namespace rejoin::sim {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/measurement.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/timeline/events.hpp"
 
 namespace rejoin::sim {

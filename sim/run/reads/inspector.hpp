@@ -8,7 +8,7 @@
 #include <map>
 #include <optional>
 
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/reads/copy_guard.hpp"
 #include "sim/run/reads/return_watch.hpp"
 

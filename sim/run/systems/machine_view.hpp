@@ -10,7 +10,7 @@
 #include "protocols/replication/replication.hpp"
 #include "sim/invariants/machines.hpp"
 #include "sim/invariants/world/stopped_followers.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 
 namespace rejoin::sim {
 

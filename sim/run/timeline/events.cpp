@@ -7,7 +7,7 @@
 #include "model/system.hpp"
 #include "model/text/pattern.hpp"
 #include "sim/history/transport.hpp"
-#include "sim/run/timeline/targets.hpp"
+#include "sim/run/base/targets.hpp"
 
 namespace rejoin::sim {
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "model/roles.hpp"
-#include "sim/run/reads/inspection_problems.hpp"
 #include "sim/run/reads/inspector.hpp"
+#include "sim/run/systems/inspection_problems.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
 namespace rejoin::sim {

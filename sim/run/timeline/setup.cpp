@@ -5,7 +5,7 @@
 #include "model/roles.hpp"
 #include "model/system.hpp"
 #include "sim/faults/operating.hpp"
-#include "sim/run/timeline/targets.hpp"
+#include "sim/run/base/targets.hpp"
 
 namespace rejoin::sim {
 

@@ -9,10 +9,10 @@
 #include "model/roles.hpp"
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/run/base/targets.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/timeline/open_orders.hpp"
-#include "sim/run/timeline/targets.hpp"
 
 namespace rejoin::sim {
 

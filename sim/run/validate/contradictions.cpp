@@ -12,8 +12,8 @@
 #include "model/check.hpp"
 #include "model/roles.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/run/base/targets.hpp"
 #include "sim/run/systems/cluster.hpp"
-#include "sim/run/timeline/targets.hpp"
 #include "sim/run/validate/step_times.hpp"
 
 namespace rejoin::sim {

@@ -17,7 +17,7 @@
 #include "model/facts.hpp"
 #include "model/run_record.hpp"
 #include "model/wire.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::sim {

@@ -11,7 +11,7 @@
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/systems/promises.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/golden.hpp"

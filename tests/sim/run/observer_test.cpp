@@ -1,5 +1,5 @@
 // The observers that callers add to a run.
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 
 #include <doctest/doctest.h>
 

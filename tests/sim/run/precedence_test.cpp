@@ -1,11 +1,11 @@
 // The verdict of every combination of findings, against the table in reference/verdicts.md.
-#include "sim/run/precedence.hpp"
+#include "sim/run/verdict/precedence.hpp"
 
 #include <doctest/doctest.h>
 
 #include "model/system.hpp"
 #include "model/unmet.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim::precedence_test {
 

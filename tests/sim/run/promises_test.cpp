@@ -5,7 +5,7 @@
 
 #include "sim/run/run.hpp"
 #include "sim/run/systems/promises.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "tests/support/seed_schedule.hpp"
 
 namespace rejoin::sim::promises_test {

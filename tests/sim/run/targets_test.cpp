@@ -1,5 +1,5 @@
 // Who selectors mean.
-#include "sim/run/timeline/targets.hpp"
+#include "sim/run/base/targets.hpp"
 
 #include <doctest/doctest.h>
 

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "protocols/node/storage_use.hpp"
-#include "sim/run/metrics/client_stalls.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/metrics/figures.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/systems/builtin/client_stalls.hpp"
 #include "sim/run/systems/builtin/day_traffic.hpp"
 #include "sim/run/systems/builtin/repair_causes.hpp"
 #include "sim/run/systems/builtin/repair_ledger.hpp"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "model/records/ledger.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 
 namespace rejoin::sim {
 

@@ -7,8 +7,8 @@
 
 #include "model/records/metrics.hpp"
 #include "protocols/replication/replication.hpp"
-#include "sim/run/metrics/missed_rate.hpp"
 #include "sim/run/systems/builtin/long_run.hpp"
+#include "sim/run/systems/builtin/missed_rate.hpp"
 #include "sim/run/systems/builtin/upkeep.hpp"
 #include "sim/run/systems/scaling/accuracy.hpp"
 

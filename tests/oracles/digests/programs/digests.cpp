@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "sim/run/run.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "sim/run/verify/canonical.hpp"
 #include "sim/run/verify/steps.hpp"
 #include "tests/support/seed_schedule.hpp"

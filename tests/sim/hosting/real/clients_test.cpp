@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "tests/sim/hosting/real/rig.hpp"
 
 namespace rejoin::sim::real::clients_test {

@@ -1,4 +1,4 @@
-#include "sim/run/descriptions.hpp"
+#include "sim/run/base/descriptions.hpp"
 
 #include <optional>
 #include <variant>

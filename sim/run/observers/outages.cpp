@@ -1,4 +1,4 @@
-#include "sim/run/causes/outages.hpp"
+#include "sim/run/observers/outages.hpp"
 
 #include "model/text/listing.hpp"
 #include "sim/faults/fault.hpp"

@@ -1,4 +1,4 @@
-#include "sim/run/metrics/missed_rate.hpp"
+#include "sim/run/systems/builtin/missed_rate.hpp"
 
 #include <algorithm>
 #include <string>

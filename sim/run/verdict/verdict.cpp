@@ -1,4 +1,4 @@
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 #include <algorithm>
 #include <set>
@@ -8,9 +8,9 @@
 #include "model/text/strings.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/workload_checker.hpp"
-#include "sim/run/expectations.hpp"
-#include "sim/run/precedence.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/run/verdict/expectations.hpp"
+#include "sim/run/verdict/precedence.hpp"
 
 namespace rejoin::sim {
 

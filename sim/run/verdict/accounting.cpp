@@ -1,4 +1,4 @@
-#include "sim/run/accounting.hpp"
+#include "sim/run/verdict/accounting.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,7 +7,7 @@
 
 #include "model/text/listing.hpp"
 #include "sim/faults/fault.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
 

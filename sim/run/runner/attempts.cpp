@@ -1,4 +1,4 @@
-#include "sim/run/systems/attempts.hpp"
+#include "sim/run/runner/attempts.hpp"
 
 #include <algorithm>
 #include "model/records/run_events.hpp"

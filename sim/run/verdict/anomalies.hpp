@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/invariants/replica_reads.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 
 namespace rejoin::sim {
 

@@ -1,4 +1,4 @@
-#include "sim/run/metrics/client_stalls.hpp"
+#include "sim/run/systems/builtin/client_stalls.hpp"
 
 #include <algorithm>
 #include <variant>

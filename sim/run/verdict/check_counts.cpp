@@ -1,4 +1,4 @@
-#include "sim/run/check_counts.hpp"
+#include "sim/run/verdict/check_counts.hpp"
 
 #include <algorithm>
 

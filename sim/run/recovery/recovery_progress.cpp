@@ -1,4 +1,4 @@
-#include "sim/run/systems/builtin/recovery_progress.hpp"
+#include "sim/run/recovery/recovery_progress.hpp"
 
 #include <algorithm>
 #include <optional>

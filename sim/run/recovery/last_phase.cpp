@@ -1,4 +1,4 @@
-#include "sim/run/timeline/last_phase.hpp"
+#include "sim/run/recovery/last_phase.hpp"
 
 #include <algorithm>
 
@@ -6,9 +6,9 @@
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/network/network.hpp"
+#include "sim/run/base/targets.hpp"
 #include "sim/run/systems/builtin/upkeep.hpp"
 #include "sim/run/timeline/open_orders.hpp"
-#include "sim/run/timeline/targets.hpp"
 
 namespace rejoin::sim {
 

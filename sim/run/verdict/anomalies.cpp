@@ -1,4 +1,4 @@
-#include "sim/run/anomalies.hpp"
+#include "sim/run/verdict/anomalies.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/run/expectations.hpp"
+#include "sim/run/verdict/expectations.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,11 +1,11 @@
-#include "sim/run/reads/inspection_problems.hpp"
+#include "sim/run/systems/inspection_problems.hpp"
 
 #include <algorithm>
 
 #include "model/roles.hpp"
 #include "model/system.hpp"
 #include "sim/invariants/evidence.hpp"
-#include "sim/run/timeline/targets.hpp"
+#include "sim/run/base/targets.hpp"
 
 namespace rejoin::sim {
 

@@ -1,10 +1,10 @@
-#include "sim/run/timeline/pending_work.hpp"
+#include "sim/run/recovery/pending_work.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "sim/run/systems/guarantees.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/run/verdict/guarantees.hpp"
 
 namespace rejoin::sim {
 

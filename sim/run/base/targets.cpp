@@ -1,4 +1,4 @@
-#include "sim/run/timeline/targets.hpp"
+#include "sim/run/base/targets.hpp"
 
 #include <algorithm>
 #include <set>

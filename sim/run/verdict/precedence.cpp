@@ -1,4 +1,4 @@
-#include "sim/run/precedence.hpp"
+#include "sim/run/verdict/precedence.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {

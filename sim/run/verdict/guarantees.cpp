@@ -1,4 +1,4 @@
-#include "sim/run/systems/guarantees.hpp"
+#include "sim/run/verdict/guarantees.hpp"
 
 #include <algorithm>
 #include <initializer_list>
@@ -7,7 +7,7 @@
 #include "protocols/membership/detector.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/invariants/deletes.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
 

@@ -1,4 +1,4 @@
-#include "sim/run/reads/final_reads.hpp"
+#include "sim/run/recovery/final_reads.hpp"
 
 #include <algorithm>
 #include <deque>

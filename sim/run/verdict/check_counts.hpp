@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/invariants/judges.hpp"
-#include "sim/run/observers/observer.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
 namespace rejoin::sim {

@@ -21,10 +21,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/systems/builtin/recovery_progress.hpp"
-#include "sim/run/timeline/pending_work.hpp"
+#include "sim/run/recovery/pending_work.hpp"
+#include "sim/run/recovery/recovery_progress.hpp"
 #include "sim/run/timeline/timeline.hpp"
-#include "sim/run/verdict.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
 
