@@ -67,7 +67,8 @@ if(NOT REJOIN_CORE_ONLY)
   rejoin_library(rejoin_reports STATIC reports ${fmt} ${json} Eigen3::Eigen found::range-v3)
   rejoin_library(rejoin_play STATIC sim/play ${fmt} ${json})  # for tests: programs have it as WebAssembly
   set_target_properties(rejoin_play PROPERTIES EXCLUDE_FROM_ALL ON)
-  rejoin_library(rejoin_hosting OBJECT sim/hosting ${fmt} ${json} ${CMAKE_DL_LIBS})
+  # These two share a library, so that the headers of the simulated Linux are compiled once.
+  rejoin_library(rejoin_hosting OBJECT "sim/hosting;sim/linux" ${fmt} ${json} ${CMAKE_DL_LIBS})
   rejoin_library(rejoin_os STATIC sim/os)
   foreach(library IN ITEMS app scenario reports hosting)
     target_link_libraries(rejoin_${library} INTERFACE rejoin_embedded)

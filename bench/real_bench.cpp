@@ -14,7 +14,7 @@
 #include <string>
 
 #include "model/check.hpp"
-#include "sim/hosting/real/tracer/guest_filter.hpp"
+#include "sim/linux/tracer/guest_filter.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"

@@ -76,13 +76,14 @@ if(REJOIN_REAL)
   add_executable(rejoin_conform sim/hosting/real/conform.c)
   target_compile_options(rejoin_conform PRIVATE -O1 -Wall -Wextra)
   target_link_libraries(rejoin_conform PRIVATE Threads::Threads)
-  rejoin_suite(real MERGE_INTO run FOLDERS sim/hosting/real
+  rejoin_suite(real MERGE_INTO run FOLDERS sim/hosting/real sim/linux
     LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
     TARGETS rejoin rejoin_conform)
   target_compile_definitions(rejoin_test_support INTERFACE
     REJOIN_CONFORM="$<TARGET_FILE:rejoin_conform>")
 else()
   rejoin_record_needs(unsupported sim/hosting/real default)
+  rejoin_record_needs(unsupported sim/linux default)
 endif()
 rejoin_suite(tidy FOLDERS rules/tidy e2e/dev LINK rejoin_model)
 target_compile_definitions(tidy_test PRIVATE REJOIN_CXX="${CMAKE_CXX_COMPILER}")

@@ -65,7 +65,7 @@ rejoin_embed(rejoin::reports page_playground FILES ${playground})
 
 # The vDSO through which real programs read the virtual clock.
 if(REJOIN_REAL)
-  set(tracer ${PROJECT_SOURCE_DIR}/sim/hosting/real/tracer)
+  set(tracer ${PROJECT_SOURCE_DIR}/sim/linux/tracer)
   set(vdso ${PROJECT_BINARY_DIR}/embedded/rejoin_vdso.so)
   add_custom_command(OUTPUT ${vdso}
     COMMAND ${CMAKE_CXX_COMPILER} -x c -O2 -fPIC -ffreestanding -fno-stack-protector

@@ -32,16 +32,19 @@ if(NOT REJOIN_CORE_ONLY)
   target_precompile_headers(rejoin_precompiled PRIVATE <filesystem> <sstream> <nlohmann/json.hpp>)
 endif()
 
-# rejoin_library(NAME STATIC|OBJECT FOLDER LIBRARY...): every .cpp below the folder. LIBRARY... are
+# rejoin_library(NAME STATIC|OBJECT FOLDERS LIBRARY...): every .cpp below the folders. LIBRARY... are
 # third-party libraries. The project's own are linked by each program (rejoin_link), so that one
 # program can take the protocols with their planted bugs and another without.
-function(rejoin_library name kind folder)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
+function(rejoin_library name kind folders)
+  list(TRANSFORM folders PREPEND ${PROJECT_SOURCE_DIR}/)
+  list(TRANSFORM folders APPEND /*.cpp)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folders})
   # These belong to other targets.
   list(FILTER sources EXCLUDE REGEX
     "/(model/mutant|app/allocator|app/guard|app/main|app/templates/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
   if(NOT REJOIN_REAL)
-    list(FILTER sources EXCLUDE REGEX "/hosting/real/")
+    # The files directly in sim/linux are portable, and the commands need them everywhere.
+    list(FILTER sources EXCLUDE REGEX "/sim/(hosting/real|linux/[^/]+)/")
   endif()
   add_library(${name} ${kind} ${sources})
   target_link_libraries(${name} PUBLIC rejoin_flags ${ARGN})

@@ -1,7 +1,7 @@
 #include "sim/hosting/witness.hpp"
 
 #include "model/check.hpp"
-#include "sim/hosting/real/tracer/processor.hpp"
+#include "sim/linux/tracer/processor.hpp"
 
 namespace rejoin::sim {
 

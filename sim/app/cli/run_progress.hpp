@@ -7,7 +7,7 @@
 #include <string>
 
 #include "sim/app/cli/terminal.hpp"
-#include "sim/hosting/activity.hpp"
+#include "sim/linux/activity.hpp"
 
 namespace rejoin::app {
 

@@ -4,7 +4,7 @@
 #include "model/roles.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
-#include "sim/hosting/captures.hpp"
+#include "sim/linux/captures.hpp"
 #include "sim/run/base/observer.hpp"
 #include "sim/run/run.hpp"
 

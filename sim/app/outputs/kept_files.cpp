@@ -6,7 +6,7 @@
 #include "model/system.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/explore/trial.hpp"
-#include "sim/hosting/file_keeper.hpp"
+#include "sim/linux/file_keeper.hpp"
 
 namespace rejoin::app {
 

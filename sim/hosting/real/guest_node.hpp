@@ -14,16 +14,16 @@
 #include <vector>
 
 #include "model/system.hpp"
-#include "sim/hosting/captures.hpp"
 #include "sim/hosting/crash_output.hpp"
-#include "sim/hosting/real/debug/sanitizer_report.hpp"
-#include "sim/hosting/real/filesystem/file_system.hpp"
-#include "sim/hosting/real/filesystem/storage/storage.hpp"
-#include "sim/hosting/real/kernel/linux.hpp"
 #include "sim/hosting/real/machine_settings.hpp"
-#include "sim/hosting/real/network/network.hpp"
 #include "sim/kernel/cluster_state.hpp"
 #include "sim/kernel/resident.hpp"
+#include "sim/linux/captures.hpp"
+#include "sim/linux/debug/sanitizer_report.hpp"
+#include "sim/linux/filesystem/file_system.hpp"
+#include "sim/linux/filesystem/storage/storage.hpp"
+#include "sim/linux/kernel/linux.hpp"
+#include "sim/linux/network/network.hpp"
 
 namespace rejoin::sim::real {
 

@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-#include "sim/hosting/real/filesystem/host_view.hpp"
+#include "sim/linux/filesystem/host_view.hpp"
 #include "sim/os/file.hpp"
 
 namespace rejoin::sim::real {

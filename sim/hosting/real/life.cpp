@@ -4,10 +4,10 @@
 
 #include <set>
 
-#include "sim/hosting/real/filesystem/file_system.hpp"
-#include "sim/hosting/real/kernel/linux.hpp"
-#include "sim/hosting/real/network/tcp/tcp.hpp"
-#include "sim/hosting/real/network/udp.hpp"
+#include "sim/linux/filesystem/file_system.hpp"
+#include "sim/linux/kernel/linux.hpp"
+#include "sim/linux/network/tcp/tcp.hpp"
+#include "sim/linux/network/udp.hpp"
 
 namespace rejoin::sim::real {
 

@@ -11,9 +11,9 @@
 #include "model/roles.hpp"
 #include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/real/host_substitutes.hpp"
-#include "sim/hosting/real/kernel/programs.hpp"
 #include "sim/hosting/real/supervisor/assertions.hpp"
 #include "sim/hosting/real/supervisor/config_files.hpp"
+#include "sim/linux/kernel/programs.hpp"
 
 namespace rejoin::sim::real {
 

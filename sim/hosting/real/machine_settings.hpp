@@ -10,8 +10,8 @@
 #include "model/command_words.hpp"
 #include "model/schedule.hpp"
 #include "model/system.hpp"
-#include "sim/hosting/real/filesystem/file_system.hpp"
-#include "sim/hosting/real/kernel/linux.hpp"
+#include "sim/linux/filesystem/file_system.hpp"
+#include "sim/linux/kernel/linux.hpp"
 
 namespace rejoin::sim::real {
 

@@ -16,13 +16,13 @@
 #include "sim/hosting/real/clients/client_program.hpp"
 #include "sim/hosting/real/clients/driver_machine.hpp"
 #include "sim/hosting/real/clients/scenario_forms.hpp"
-#include "sim/hosting/real/debug/packets.hpp"
 #include "sim/hosting/real/guest_node.hpp"
-#include "sim/hosting/real/network/tcp/tcp.hpp"
 #include "sim/hosting/real/supervisor/claim_watch.hpp"
 #include "sim/hosting/real/supervisor/config_files.hpp"
 #include "sim/hosting/real/supervisor/leader_watch.hpp"
 #include "sim/hosting/transactions.hpp"
+#include "sim/linux/debug/packets.hpp"
+#include "sim/linux/network/tcp/tcp.hpp"
 
 namespace rejoin::sim::real::program {
 

@@ -12,7 +12,7 @@
 #include "model/text/listing.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/commands/list.hpp"
-#include "sim/hosting/real/syscalls/table.hpp"
+#include "sim/linux/syscalls/table.hpp"
 #include "sim/scenario/schema/schema.hpp"
 #include "tests/support/golden.hpp"
 

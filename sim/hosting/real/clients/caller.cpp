@@ -12,9 +12,9 @@
 #include "sim/history/json.hpp"
 #include "sim/hosting/real/clients/function_forms.hpp"
 #include "sim/hosting/real/clients/sharding_forms.hpp"
-#include "sim/hosting/real/network/tcp/tcp.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/kernel/cluster_state.hpp"
+#include "sim/linux/network/tcp/tcp.hpp"
 
 namespace rejoin::sim::real {
 

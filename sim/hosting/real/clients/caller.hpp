@@ -15,7 +15,7 @@
 
 #include "model/system.hpp"
 #include "sim/hosting/real/clients/request_forms.hpp"
-#include "sim/hosting/real/network/network.hpp"
+#include "sim/linux/network/network.hpp"
 
 namespace rejoin::sim::real {
 

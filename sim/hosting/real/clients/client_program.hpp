@@ -17,9 +17,9 @@
 #include <string_view>
 
 #include "model/system.hpp"
-#include "sim/hosting/real/descriptors/standard_streams.hpp"
-#include "sim/hosting/real/kernel/linux.hpp"
 #include "sim/hosting/real/supervisor/assertions.hpp"
+#include "sim/linux/descriptors/standard_streams.hpp"
+#include "sim/linux/kernel/linux.hpp"
 
 namespace rejoin::sim::real {
 

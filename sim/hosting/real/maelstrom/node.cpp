@@ -14,7 +14,6 @@
 #include "sim/history/json.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/hosting/deep_json.hpp"
-#include "sim/hosting/real/descriptors/standard_streams.hpp"
 #include "sim/hosting/real/guest_node.hpp"
 #include "sim/hosting/real/maelstrom/cluster.hpp"
 #include "sim/hosting/real/maelstrom/plain_operations.hpp"
@@ -22,6 +21,7 @@
 #include "sim/hosting/real/maelstrom/services.hpp"
 #include "sim/hosting/real/maelstrom/topology.hpp"
 #include "sim/hosting/real/supervisor/assertions.hpp"
+#include "sim/linux/descriptors/standard_streams.hpp"
 
 namespace rejoin::sim::real::maelstrom {
 

@@ -2,8 +2,8 @@
 
 #include <sstream>
 #include "model/input_error.hpp"
-#include "sim/hosting/real/filesystem/open_files.hpp"
 #include "sim/hosting/real/supervisor/assertions.hpp"
+#include "sim/linux/filesystem/open_files.hpp"
 #include "sim/os/file.hpp"
 
 namespace rejoin::sim::real {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <string>
-#include "sim/hosting/real/kernel/thread.hpp"
+#include "sim/linux/kernel/thread.hpp"
 
 namespace rejoin::sim::real {
 

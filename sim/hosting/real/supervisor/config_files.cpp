@@ -12,8 +12,8 @@
 #include <sstream>
 
 #include "model/text/listing.hpp"
-#include "sim/hosting/real/filesystem/file_system.hpp"
-#include "sim/hosting/real/filesystem/host_view.hpp"
+#include "sim/linux/filesystem/file_system.hpp"
+#include "sim/linux/filesystem/host_view.hpp"
 #include "sim/os/code_witness.hpp"
 #include "sim/os/descriptor.hpp"
 #include "sim/os/file.hpp"

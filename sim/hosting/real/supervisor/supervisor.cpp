@@ -9,8 +9,8 @@
 
 #include "model/command_words.hpp"
 #include "model/operator.hpp"
-#include "sim/hosting/real/descriptors/standard_streams.hpp"
-#include "sim/hosting/real/filesystem/path_resolution.hpp"
+#include "sim/linux/descriptors/standard_streams.hpp"
+#include "sim/linux/filesystem/path_resolution.hpp"
 
 namespace rejoin::sim::real {
 

@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "sim/hosting/real/tracer/guest.hpp"
+#include "sim/linux/tracer/guest.hpp"
 
 namespace rejoin::sim::real {
 

@@ -1,0 +1,50 @@
+#include "sim/linux/debug/sanitizer_report.hpp"
+
+#include <algorithm>
+#include <utility>
+#include "model/text/printable.hpp"
+
+namespace rejoin::sim::real {
+
+std::optional<Diagnosis> SanitizerReport::read(std::string_view line) {
+  constexpr std::string_view kGoHeading = "WARNING: DATA RACE";
+  constexpr std::string_view kHeadings[] = {
+      "ERROR: AddressSanitizer: ", "WARNING: ThreadSanitizer: ", "ERROR: ThreadSanitizer: ",
+      "WARNING: MemorySanitizer: "};
+  constexpr std::string_view kSummary = "SUMMARY: ";
+  constexpr std::size_t kBytesMax = 8'000;
+  const auto is_in_line = [line](std::string_view text) { return line.find(text) != line.npos; };
+  // UBSan begins with `store.c:18:5: runtime error: `.
+  const std::size_t error = line.find(": runtime error: ", 1);
+  const bool is_of_ubsan = error != line.npos && line[error - 1] >= '0' && line[error - 1] <= '9';
+  if (text_.empty() && line != kGoHeading && !is_of_ubsan &&
+      !(is_in_line("Sanitizer") && std::ranges::any_of(kHeadings, is_in_line)))
+    return std::nullopt;
+  if (text_.size() < kBytesMax) (text_ += line) += '\n';
+  const bool is_of_go = text_.starts_with(kGoHeading);
+  if (!line.starts_with(is_of_go ? "==========" : kSummary)) return std::nullopt;
+  // `AddressSanitizer: heap-use-after-free store.c:18 in find_record`. The place is left out of the
+  // cause, so that a saved failure survives an edit.
+  const std::string summary =
+      is_of_go ? "Go's race detector: data race" : printable(line.substr(kSummary.size()));
+  const std::size_t place = summary.find_first_of("/.(:", summary.find(':') + 1);
+  const std::string cause =
+      place == std::string::npos ? summary : summary.substr(0, summary.rfind(' ', place));
+  return Diagnosis{
+      "sanitizer-report", summary + '\n' + std::exchange(text_, {}), {{"cause", cause}}};
+}
+
+std::optional<Diagnosis> SanitizerReport::read_file(std::string_view data) {
+  constexpr std::size_t kLineBytesMax = 1'000;
+  for (const char c : data) {
+    if (c != '\n') {
+      if (partial_line_.size() == kLineBytesMax) partial_line_.clear();
+      partial_line_ += c;
+    } else if (auto report = read(std::exchange(partial_line_, {}))) {
+      return report;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,113 @@
+// The tree of files that a node sees. Its own changes lie over a view of the host's file system,
+// and a file of the host is copied to the node's disk before it is first changed.
+//
+// Invariants:
+// 1. Nothing is ever written to the host's file system.
+// 2. Storage hears of each change on the disk, and of the directories above it.
+// 3. A function that fails has changed nothing that a guest can see.
+//
+// Not here: paths (path_resolution.hpp), what a power failure loses (storage/), the contents of
+// /proc, /sys and /dev (proc/).
+#pragma once
+
+#include <sys/inotify.h>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/linux/filesystem/file_locks.hpp"
+#include "sim/linux/filesystem/host_view.hpp"
+#include "sim/linux/filesystem/inode.hpp"
+
+namespace rejoin::sim::real {
+
+inline constexpr std::string_view kDataFolder = "/data";  // the node's own
+
+class FileSystem {
+ public:
+  struct Options {
+    std::string app_folder{};                    // the host's path of the scenario's directory
+    std::map<std::string, std::string> texts{};  // files that exist from the start
+    std::vector<std::string> shown{};            // host directories to show even below /tmp or /run
+    std::map<std::string, std::string> mounts{};  // host directories, by the guest's path
+    std::uint64_t seed = 0;                       // of the order of directory listings
+    std::vector<std::string> read_only{};         // those of `mounts` that cannot be changed
+    std::string reported{};  // *.jsonl below this directory are Inode::is_reported
+    std::string root{};      // the host's directory that is the guest's /; empty: the host's own
+  };
+  FileSystem(const Options& options, Storage& storage);
+  FileSystem(const FileSystem&) = delete;
+  FileSystem& operator=(const FileSystem&) = delete;
+  ~FileSystem();
+
+  // Reads back what the node's disk has kept, and then calls `done`.
+  void recover(std::function<void()> done);
+
+  // ---- Reading. These check no permissions. ----
+  [[nodiscard]] const DentryPtr& root() const { return root_; }
+  // Null if there is no such name.
+  [[nodiscard]] DentryPtr child(const DentryPtr& directory, std::string_view name);
+  // In no particular order, and without `.` and `..`.
+  [[nodiscard]] std::vector<DirectoryEntry> list(const Inode& directory) const;
+  // The position of a name in a listing, from 2 to below INT64_MAX.
+  [[nodiscard]] std::int64_t position_of(std::string_view name) const;
+  // The bytes of a regular file.
+  [[nodiscard]] OrErrno<std::shared_ptr<Contents>> contents(const DentryPtr& file, bool writes);
+  // The host's path of a file that the node has not changed. Empty for any other file.
+  [[nodiscard]] std::string host_path(const Inode& file) const;
+
+  // Each name of an inode that the node has created or changed on its disk, and the directories
+  // above them. A directory comes before its entries.
+  [[nodiscard]] std::vector<DentryPtr> changed() const;
+  // The paths of the regular files among them.
+  [[nodiscard]] std::vector<std::string> written() const;
+
+  // ---- Changing. These check the permissions of directories. Errors are negative errnos. ----
+  // `name` must not exist. `mode` has the file type, and `target` is that of a symbolic link.
+  OrErrno<DentryPtr> create(const DentryPtr& directory, const std::string& name, ::mode_t mode,
+                            Nanoseconds now, const std::string& target = {});
+  // O_TMPFILE.
+  OrErrno<DentryPtr> create_unnamed(const DentryPtr& directory, ::mode_t mode, Nanoseconds now);
+  [[nodiscard]] DentryPtr create_memfd(const std::string& name, Nanoseconds now);
+  int link(const DentryPtr& file, const DentryPtr& directory, const std::string& name,
+           Nanoseconds now);
+  int remove(const DentryPtr& entry, bool is_directory, Nanoseconds now);
+  // Replaces the file called `name`, or changes places with it.
+  int rename(const DentryPtr& from, const DentryPtr& directory, const std::string& name,
+             bool exchanges, Nanoseconds now);
+  // Also sets the change time.
+  int set_attributes(const DentryPtr& entry, Attributes attributes, Nanoseconds now,
+                     std::uint32_t event = IN_ATTRIB);
+
+  [[nodiscard]] Storage& storage() { return storage_; }
+  [[nodiscard]] const std::string& host_root() const { return host_.root(); }
+  [[nodiscard]] FileLocks& locks() { return locks_; }
+
+ private:
+  DentryPtr add_initial(const std::string& path, ::mode_t mode);
+  void note_moved(const Dentry& old, const DentryPtr& entry);
+  void rebuild(const std::map<InodeId, StoredInode>& stored);
+  [[nodiscard]] int copy_up(const DentryPtr& entry);
+  [[nodiscard]] OrErrno<std::shared_ptr<Inode>> make_inode(const DentryPtr& directory,
+                                                           const std::string& name,
+                                                           Attributes attributes, Nanoseconds now);
+  [[nodiscard]] static int check_removal(const Dentry& entry, bool is_directory);
+  [[nodiscard]] int check_rename(const Dentry& from, const Dentry& directory, const Dentry* to,
+                                 bool exchanges) const;
+
+  Storage& storage_;
+  const HostView host_;
+  const std::uint64_t seed_;
+  const std::vector<std::string> read_only_;
+  const std::string reported_;
+  FileLocks locks_;
+  DentryPtr root_;
+  std::uint32_t last_cookie_ = 0;  // of inotify
+  InodeId last_memory_id_ = 1;     // of /dev/shm and memfd_create(2)
+};
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,56 @@
+#include "sim/linux/network/ports.hpp"
+
+#include <cerrno>
+
+namespace rejoin::sim::real {
+
+namespace {
+
+bool addresses_overlap(const PortBinding& one, const PortBinding& other) {
+  return one.local.host.covers(other.local.host, one.sharing.is_v6_only) ||
+         other.local.host.covers(one.local.host, other.sharing.is_v6_only);
+}
+
+}  // namespace
+
+long PortTable::bind(PortBinding& binding) {
+  for (int left = kLastEphemeralPort - kFirstEphemeralPort + 1; binding.local.port == 0; --left) {
+    if (left == 0) return -EADDRINUSE;
+    if (const std::uint16_t port = next_ephemeral(); !is_used(port)) binding.local.port = port;
+  }
+  if (conflicts(binding)) return -EADDRINUSE;
+  insert(binding);
+  return 0;
+}
+
+void PortTable::insert(const PortBinding& binding) {
+  bindings_.emplace(binding.local.port, &binding);
+}
+
+void PortTable::erase(const PortBinding& binding) {
+  for (auto [at, end] = bindings_.equal_range(binding.local.port); at != end; ++at) {
+    if (at->second != &binding) continue;
+    bindings_.erase(at);
+    return;
+  }
+}
+
+bool PortTable::conflicts(const PortBinding& binding) const {
+  for (auto [at, end] = bindings_.equal_range(binding.local.port); at != end; ++at) {
+    const PortBinding& other = *at->second;
+    if (&other == &binding || !addresses_overlap(binding, other)) continue;
+    if (binding.sharing.reuse_port && other.sharing.reuse_port) continue;
+    if (binding.sharing.reuse_address && other.sharing.reuse_address && !other.is_listening) {
+      continue;
+    }
+    return true;
+  }
+  return false;
+}
+
+std::uint16_t PortTable::next_ephemeral() {
+  if (last_ephemeral_ == kLastEphemeralPort) last_ephemeral_ = kFirstEphemeralPort - 1;
+  return ++last_ephemeral_;
+}
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,50 @@
+// The local ports of one protocol, with Linux's rules for sharing them (inet_connection_sock.c,
+// udp.c).
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "sim/linux/network/address.hpp"
+
+namespace rejoin::sim::real {
+
+inline constexpr std::uint16_t kFirstEphemeralPort = 32'768;  // net.ipv4.ip_local_port_range
+inline constexpr std::uint16_t kLastEphemeralPort = 60'999;
+
+struct PortSharing {
+  bool is_v6_only = false;
+  bool reuse_address = false;
+  bool reuse_port = false;
+};
+
+// A claim on a port. Its owner may be a socket, or a connection that has outlived its socket.
+// While it is in a table, it must not move, and every field but the port may change.
+struct PortBinding {
+  Endpoint local{};
+  PortSharing sharing{};
+  bool is_listening = false;  // SO_REUSEADDR does not share a port with a listener
+  bool is_time_wait = false;  // SO_REUSEPORT on a new socket suffices if this one has it too
+};
+
+class PortTable {
+ public:
+  // Adds the binding, and chooses an unused ephemeral port if its port is 0. Returns 0 or
+  // -EADDRINUSE.
+  long bind(PortBinding& binding);
+  // Adds the binding without a check, for an accepted connection or a port chosen by connect.
+  void insert(const PortBinding& binding);
+  // Does nothing if the binding is not in the table.
+  void erase(const PortBinding& binding);
+  // True if another binding excludes this one. listen(2) checks again.
+  [[nodiscard]] bool conflicts(const PortBinding& binding) const;
+  [[nodiscard]] bool is_used(std::uint16_t port) const { return bindings_.contains(port); }
+  // Cycles through the ephemeral ports, used or not.
+  [[nodiscard]] std::uint16_t next_ephemeral();
+
+ private:
+  std::multimap<std::uint16_t, const PortBinding*> bindings_;
+  std::uint16_t last_ephemeral_ = kFirstEphemeralPort;
+};
+
+}  // namespace rejoin::sim::real
