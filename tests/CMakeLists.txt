@@ -30,7 +30,7 @@ rejoin_suite(data FOLDERS protocols/reconcile protocols/versions protocols/store
     protocols/sync protocols/sync/hints protocols/sync/mechanisms protocols/replication
   LINK rejoin_protocols rejoin_model)
 rejoin_suite(consensus MERGE_INTO data FOLDERS model protocols/log protocols/raft protocols/membership
-    protocols/partitioning protocols/coordinator protocols/node
+    protocols/partitioning protocols/coordinator protocols/node protocols/assembly
   LINK rejoin_protocols rejoin_model)
 rejoin_suite(kernel FOLDERS sim/distributions sim/kernel sim/faults
   LINK rejoin_faults rejoin_kernel rejoin_distributions rejoin_model)

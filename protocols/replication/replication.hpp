@@ -36,7 +36,7 @@ struct ReplicationParts {
   Layout layout{};
 };
 
-// What force-new-cluster has made of a node's disk so far (protocols/node/bootstrap.hpp).
+// What force-new-cluster has made of a node's disk so far (protocols/assembly/bootstrap.hpp).
 struct ForcedCluster {
   NodeId self;
   ClusterState state;  // its map names `self` alone

@@ -1,4 +1,4 @@
-// Restarts a node with the equivalent of etcd's --force-new-cluster (protocols/node/bootstrap.hpp).
+// Restarts a node with the equivalent of etcd's --force-new-cluster (protocols/assembly/bootstrap.hpp).
 #include <algorithm>
 #include <memory>
 #include <utility>

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "model/hash.hpp"
-#include "protocols/node/node.hpp"
+#include "protocols/assembly/node.hpp"
 #include "sim/serve/loop.hpp"
 
 namespace rejoin::serve {

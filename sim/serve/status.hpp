@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "protocols/node/node.hpp"
+#include "protocols/assembly/node.hpp"
 #include "sim/serve/peers.hpp"
 
 namespace rejoin::serve {

@@ -4,10 +4,10 @@
 
 #include "model/outside.hpp"
 #include "model/random.hpp"
+#include "protocols/assembly/node.hpp"
 #include "protocols/client/client.hpp"
 #include "protocols/coordinator/messages.hpp"
 #include "protocols/membership/detector.hpp"
-#include "protocols/node/node.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/store/preloaded_disk.hpp"

@@ -178,7 +178,7 @@ TEST_CASE("includes point downwards only") {
 
 TEST_CASE("the include check notices a node that includes the simulator") {
   std::vector<std::string> complaints;
-  check_includes({"protocols/node/node.cpp", {"#include \"sim/kernel/kernel.hpp\""}}, complaints);
+  check_includes({"protocols/assembly/node.cpp", {"#include \"sim/kernel/kernel.hpp\""}}, complaints);
   check_includes({"sim/invariants/world.cpp", {"#include \"protocols/store/store.hpp\""}},
                  complaints);
   check_includes({"sim/kernel/kernel.cpp", {"#include \"model/env.hpp\""}}, complaints);

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "model/system.hpp"
-#include "protocols/node/node.hpp"
+#include "protocols/assembly/node.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"

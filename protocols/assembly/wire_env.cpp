@@ -1,11 +1,11 @@
-#include "protocols/node/wire_env.hpp"
+#include "protocols/assembly/wire_env.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "protocols/assembly/cluster_fence.hpp"
 #include "protocols/audit/node_audit.hpp"
-#include "protocols/node/cluster_fence.hpp"
 #include "protocols/node/throttle.hpp"
 
 namespace rejoin {

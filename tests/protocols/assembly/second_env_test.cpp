@@ -1,8 +1,8 @@
 // T0 to T5 on a machine that is not the simulator: the same node and client code, the same answers.
 #include <doctest/doctest.h>
 
+#include "protocols/assembly/node.hpp"
 #include "protocols/client/client.hpp"
-#include "protocols/node/node.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "tests/support/answers.hpp"
 #include "tests/support/golden.hpp"

@@ -1,4 +1,4 @@
-#include "protocols/node/cluster_fence.hpp"
+#include "protocols/assembly/cluster_fence.hpp"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "protocols/node/node.hpp"
+#include "protocols/assembly/node.hpp"
 
 #include <algorithm>
 #include <array>
@@ -9,15 +9,15 @@
 
 #include "model/check.hpp"
 #include "model/operator.hpp"
+#include "protocols/assembly/bootstrap.hpp"
+#include "protocols/assembly/cluster_fence.hpp"
+#include "protocols/assembly/wire_env.hpp"
 #include "protocols/audit/node_audit.hpp"
 #include "protocols/client/messages.hpp"
 #include "protocols/coordinator/coordinator.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/membership.hpp"
-#include "protocols/node/bootstrap.hpp"
-#include "protocols/node/cluster_fence.hpp"
 #include "protocols/node/dispatch.hpp"
-#include "protocols/node/wire_env.hpp"
 #include "protocols/partitioning/decommission.hpp"
 #include "protocols/partitioning/partitioning.hpp"
 #include "protocols/partitioning/placement.hpp"

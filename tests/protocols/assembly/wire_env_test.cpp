@@ -1,4 +1,4 @@
-#include "protocols/node/wire_env.hpp"
+#include "protocols/assembly/wire_env.hpp"
 
 #include <doctest/doctest.h>
 

@@ -14,7 +14,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "protocols/node/node.hpp"
+#include "protocols/assembly/node.hpp"
 
 namespace rejoin {
 

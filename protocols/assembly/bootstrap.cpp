@@ -1,12 +1,12 @@
-#include "protocols/node/bootstrap.hpp"
+#include "protocols/assembly/bootstrap.hpp"
 
 #include <algorithm>
 #include <string>
 #include <utility>
 
+#include "protocols/assembly/cluster_fence.hpp"
 #include "protocols/membership/departure.hpp"
 #include "protocols/membership/identity.hpp"
-#include "protocols/node/cluster_fence.hpp"
 #include "protocols/raft/log.hpp"
 #include "protocols/replication/replication.hpp"
 

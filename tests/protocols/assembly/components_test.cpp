@@ -1,7 +1,7 @@
 // Components that are added to a node through NodeConfig.
 #include <doctest/doctest.h>
 
-#include "protocols/node/node.hpp"
+#include "protocols/assembly/node.hpp"
 #include "tests/support/fake_env.hpp"
 
 namespace rejoin::test::components_test {
