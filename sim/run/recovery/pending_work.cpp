@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/run/systems/leadership.hpp"
 #include "sim/run/systems/system.hpp"
-#include "sim/run/verdict/guarantees.hpp"
 
 namespace rejoin::sim {
 

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "model/sized_value.hpp"
-#include "protocols/replication/replication.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
+#include "sim/run/systems/builtin/pauses.hpp"
 
 namespace rejoin::sim {
 
@@ -68,24 +68,9 @@ std::uint64_t RecoveryProgress::bytes_of_all_copies() const {
 }
 
 // The time until a lost request is sent again, or until a deliberate delay ends.
-Duration RecoveryProgress::longest_pause() const {
-  const NodeOptions& node = run_.schedule.node;
-  Duration pause = std::max(node.sync.retry_backoff, node.partitioning.rebalance_delay);
-  const auto include = [&pause](const std::vector<ParamSpec>& specs, const Params& params) {
-    for (const ParamSpec& spec : specs) {
-      if (spec.role == ParamSpec::Role::pause)
-        pause = std::max(pause, params.get<Duration>(spec.name));
-    }
-  };
-  include(replication_of(node).params, replication_params(node));
-  for (const SyncOptions::Mechanism& each : node.sync.mechanisms)
-    include(Mechanisms::find(each.name)->params, each.params);
-  return std::max({pause + 2 * node.sync.fetch_timeout, 2 * node.raft.election.max,
-                   node.membership.join_timeout + node.membership.join_backoff_max});
-}
 
 bool RecoveryProgress::is_healthy_at(MonotonicTime time) const {
-  const MonotonicTime recent = time - longest_pause();
+  const MonotonicTime recent = time - longest_pause(run_.schedule);
   if (last_progress_ >= recent || run_.kernel.disks_slow_until() > time + 1s) return true;
   return last_chunk_ >= recent && repair_bytes() - bytes_at_progress_ <= bytes_of_all_copies();
 }

@@ -27,7 +27,6 @@ class RecoveryProgress {
  private:
   [[nodiscard]] std::uint64_t repair_bytes() const;
   [[nodiscard]] std::uint64_t bytes_of_all_copies() const;
-  [[nodiscard]] Duration longest_pause() const;
 
   const RunView& run_;
   FlatMap<bool> seen_;  // hashes of what has happened

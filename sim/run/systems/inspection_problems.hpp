@@ -3,7 +3,8 @@
 
 #include <vector>
 
-#include "sim/run/validate/check.hpp"
+#include "model/schedule.hpp"
+#include "sim/run/base/complaint.hpp"
 
 namespace rejoin::sim {
 

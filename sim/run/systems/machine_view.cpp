@@ -11,7 +11,7 @@
 #include "sim/faults/fault.hpp"
 #include "sim/kernel/network/network.hpp"
 #include "sim/run/systems/cluster.hpp"
-#include "sim/run/verdict/guarantees.hpp"
+#include "sim/run/systems/leadership.hpp"
 
 namespace rejoin::sim {
 

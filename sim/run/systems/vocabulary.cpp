@@ -15,7 +15,6 @@
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/systems/layout.hpp"
-#include "sim/run/validate/check.hpp"
 
 namespace rejoin::sim {
 

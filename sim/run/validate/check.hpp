@@ -11,14 +11,9 @@
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "sim/run/base/complaint.hpp"
 
 namespace rejoin::sim {
-
-struct Complaint {
-  std::string where;    // Step::where; empty when it is about no step
-  std::string what;     // a sentence
-  std::string allowed;  // what can be done about it; may be empty
-};
 
 // Empty when the schedule can be run. In order: of the cluster, then of the steps.
 [[nodiscard]] std::vector<Complaint> complaints_about(const Schedule& schedule);

@@ -5,23 +5,16 @@
 // write that it concerns and the violation itself. No later fault has a say in it.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "sim/run/base/observer.hpp"
+#include "sim/run/systems/leadership.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
-
-// Whether the cluster and the partition have the leaders that they need, or can get them from the
-// nodes that are running.
-[[nodiscard]] bool can_lead(const Schedule& schedule, const World& world, PartitionId partition);
-// The same, from the nodes for which `is_up` holds.
-[[nodiscard]] bool can_lead(const Schedule& schedule, const World& world, PartitionId partition,
-                            const std::function<bool(NodeId)>& is_up);
 
 class GuaranteeScope {
  public:

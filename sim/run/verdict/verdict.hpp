@@ -7,6 +7,7 @@
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "sim/run/base/end.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
@@ -24,23 +25,6 @@ namespace rejoin::sim {
 
 // The invariants that must have something to check: those in `check`, and those of models.
 [[nodiscard]] std::vector<std::string> required_invariants(const Schedule& schedule);
-
-// `aborted`: a failure of a program has ended the run early.
-// `recovering`: limits.settle has ended the run while the system was making progress.
-// `cut_short`: it was too short to tell whether the system would make any.
-enum class End : std::uint8_t {
-  settled,
-  recovering,
-  cut_short,
-  out_of_time,
-  out_of_events,
-  aborted
-};
-
-// Whether the run got to the end of its recovery phase.
-[[nodiscard]] constexpr bool has_finished(End end) {
-  return end == End::settled || end == End::recovering || end == End::cut_short;
-}
 
 // `code` is that of an excuse in excuses.hpp.
 void count_excuse(std::string_view code, std::uint64_t uses, RunRecord& record);

@@ -1,0 +1,10 @@
+// Derives from the settings how long a healthy recovery may show no progress.
+#pragma once
+
+#include "model/schedule.hpp"
+
+namespace rejoin::sim {
+
+[[nodiscard]] Duration longest_pause(const Schedule& schedule);
+
+}  // namespace rejoin::sim
