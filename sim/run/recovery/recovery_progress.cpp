@@ -67,8 +67,6 @@ std::uint64_t RecoveryProgress::bytes_of_all_copies() const {
   return bytes * run_.world.copies_wanted() * run_.schedule.node.sync.scale;
 }
 
-// The time until a lost request is sent again, or until a deliberate delay ends.
-
 bool RecoveryProgress::is_healthy_at(MonotonicTime time) const {
   const MonotonicTime recent = time - longest_pause(run_.schedule);
   if (last_progress_ >= recent || run_.kernel.disks_slow_until() > time + 1s) return true;

@@ -5,6 +5,7 @@
 
 namespace rejoin::sim {
 
+// Returns the time until a lost request is sent again, or until a deliberate delay ends.
 [[nodiscard]] Duration longest_pause(const Schedule& schedule);
 
 }  // namespace rejoin::sim

@@ -1,0 +1,71 @@
+// Drives a run from the end of its timeline to its final state. The cluster settles, unanswered
+// final reads are retried, and then the replicas of an external system are read.
+//
+// LastPhase heals the faults and decides when the cluster has settled. No violation is found here.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "sim/invariants/judges.hpp"
+#include "sim/run/base/event_loop.hpp"
+#include "sim/run/reads/inspector.hpp"
+#include "sim/run/recovery/final_reads.hpp"
+#include "sim/run/recovery/last_phase.hpp"
+#include "sim/run/run.hpp"
+#include "sim/run/systems/builtin/costs.hpp"
+
+namespace rejoin::sim {
+
+class Recovery {
+ public:
+  struct Inputs {
+    const RunOptions& options;
+    Judges& judges;
+    const Costs* costs;    // It is null unless the run measures costs.
+    Inspector* inspector;  // It is null for the built-in node.
+    // Adds a fact about a retried read to the history.
+    std::function<void(const FactSource&, const Fact&)> publish;
+  };
+
+  // All arguments must outlive it. It keeps the checkers' `context` up to date with the phase.
+  Recovery(const RunView& run, Kernel& kernel, EventLoop& loop, Timeline& timeline,
+           Aftermath& context);
+
+  [[nodiscard]] End run(const Inputs& inputs);
+
+  // Returns true for a fact about a retried read, which nothing else may see. A retry that was
+  // given up may still end while the replicas are read.
+  [[nodiscard]] bool intercepts(const Fact& fact) {
+    return final_reads_ && final_reads_->takes(fact);
+  }
+  void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+    if (RecoveryProgress* const progress = last_phase_.progress())
+      progress->on_fact(at, source, fact);
+  }
+  [[nodiscard]] LastPhase& phase() { return last_phase_; }
+
+  // Returns whether the run has ended with reading the replicas, here or in a step.
+  [[nodiscard]] bool has_read_replicas() const {
+    return has_read_replicas_ || timeline_.has_diverged();
+  }
+  // Adds to each violation of the final state how the recovery ended.
+  void annotate(RunRecord& record) const;
+
+ private:
+  [[nodiscard]] End settle(const Inputs& inputs);
+  [[nodiscard]] MonotonicTime awaited(const Inputs& inputs);
+  [[nodiscard]] MonotonicTime awaited_pass(const Costs& costs, Duration deadline) const;
+  [[nodiscard]] End retry_final_reads(const Inputs& inputs);
+
+  const Schedule& schedule_;
+  Kernel& kernel_;
+  EventLoop& loop_;
+  Timeline& timeline_;
+  Aftermath& context_;
+  LastPhase last_phase_;
+  std::optional<FinalReads> final_reads_;
+  bool has_read_replicas_ = false;
+};
+
+}  // namespace rejoin::sim

@@ -1,0 +1,100 @@
+#include "sim/run/timeline/playback.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "model/roles.hpp"
+#include "model/system.hpp"
+#include "model/unmet.hpp"
+#include "sim/run/timeline/start_wait.hpp"
+
+namespace rejoin::sim {
+
+End Playback::run() {
+  // Clients start at the first instant, in any order, and the steps need them.
+  while (!clients_are_up() && kernel_.step()) {}
+  const End end = has_setup_phase(schedule_.cluster) ? set_up() : await_start();
+  if (end != End::settled) return end;
+  timeline_.begin(record_.setup_time);
+  return play();
+}
+
+void Playback::report_setup_error() {
+  if (setup_.error().empty()) return;
+  Violation& error = record_.violations.emplace_back();
+  error.invariant = "programs-behave";
+  error.at = kernel_.now();
+  error.says = std::string(kSetupError) + setup_.error();
+  error.code = kInputError;
+  error.fields["setup"] = "failed";
+}
+
+bool Playback::clients_are_up() const {
+  for (std::uint32_t c = 1; c <= schedule_.cluster.clients; ++c) {
+    if (!kernel_.is_up(client_address(ClientId(c)))) return false;
+  }
+  return true;
+}
+
+End Playback::set_up() {
+  setup_.begin();
+  while (setup_.is_under_way() && !loop_.is_aborted()) {
+    if (!loop_.step()) return loop_.bound();
+  }
+  if (loop_.is_aborted() || !setup_.error().empty()) return End::aborted;
+  start_timeline_at(kernel_.now());
+  return End::settled;
+}
+
+End Playback::await_start() {
+  const std::optional<MonotonicTime> due = readiness_deadline(schedule_);
+  if (!due) return End::settled;
+  const MonotonicTime last(start_patience(schedule_));
+  for (NodeId node; !(node = starting_node(schedule_, kernel_)).is_none();) {
+    if (loop_.is_aborted()) return End::aborted;
+    if (kernel_.now() >= last) {
+      record_.warn({"not-ready", to_name(node) + " had not passed `ready` after " +
+                                     to_text(last.time_since_epoch()) +
+                                     ", so the timeline started without it"});
+      break;
+    }
+    if (!loop_.step()) return loop_.bound();
+  }
+  if (kernel_.now() > *due)
+    start_timeline_at(std::chrono::ceil<std::chrono::seconds>(kernel_.now()));
+  return End::settled;
+}
+
+void Playback::start_timeline_at(MonotonicTime time) {
+  record_.setup_time = time.time_since_epoch();
+  const auto is_down = [](const auto& each) { return each.second.starts != 0 && !each.second.up; };
+  const bool is_ready =
+      starting_node(schedule_, kernel_).is_none() && std::ranges::none_of(world_.nodes(), is_down);
+  record_.transitions.push_back(
+      {.at = time,
+       .completed = time,
+       .label = kSetupLabel,
+       .what = is_ready ? "the cluster is ready, and the timeline starts" : "the timeline starts",
+       .nodes = world_.snapshots()});
+}
+
+End Playback::play() {
+  const Duration patience = schedule_.limits.patience;
+  MonotonicTime patient{};
+  while (!timeline_.done() && !timeline_.has_diverged()) {
+    if (loop_.is_aborted()) return End::aborted;
+    if (kernel_.now() >= patient) {
+      if (timeline_.stuck(kernel_.now(), patience)) {
+        timeline_.give_up();
+        break;
+      }
+      patient = timeline_.patient_until(kernel_.now(), patience);
+    }
+    if (loop_.step_to_news(patient)) continue;
+    if (!loop_.within_bounds()) return loop_.bound();
+    if (!kernel_.step()) break;
+  }
+  return End::settled;
+}
+
+}  // namespace rejoin::sim
