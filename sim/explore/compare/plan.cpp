@@ -1,4 +1,4 @@
-#include "sim/app/compare/plan.hpp"
+#include "sim/explore/compare/plan.hpp"
 
 #include <fmt/format.h>
 
@@ -15,9 +15,9 @@
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/compare/forecast.hpp"
 #include "sim/app/compare/identity.hpp"
-#include "sim/app/compare/incidents.hpp"
-#include "sim/app/compare/mixed.hpp"
 #include "sim/app/memory.hpp"
+#include "sim/explore/compare/incidents.hpp"
+#include "sim/explore/compare/mixed.hpp"
 #include "sim/run/systems/builtin/doubts.hpp"
 #include "sim/run/systems/builtin/long_run.hpp"
 #include "sim/run/systems/builtin/unused.hpp"

@@ -1,7 +1,7 @@
 // A comparison runs the `incidents` of a file by varying its field `incident`.
 #pragma once
 
-#include "sim/app/compare/plan.hpp"
+#include "sim/explore/compare/plan.hpp"
 
 namespace rejoin::app::compare_command {
 

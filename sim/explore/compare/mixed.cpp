@@ -1,4 +1,4 @@
-#include "sim/app/compare/mixed.hpp"
+#include "sim/explore/compare/mixed.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/app/compare/incidents.hpp"
+#include "sim/explore/compare/incidents.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Comparisons in which some candidates run the built-in node, and others an external system.
 #pragma once
 
-#include "sim/app/compare/plan.hpp"
+#include "sim/explore/compare/plan.hpp"
 
 namespace rejoin::app::compare_command {
 
