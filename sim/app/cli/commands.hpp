@@ -8,10 +8,17 @@
 #include <vector>
 
 #include "model/release.hpp"
+#include "reports/terminal/errors.hpp"
 #include "sim/app/commit.hpp"
+#include "sim/explore/selection.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
+
+using reports::error_text;
+using reports::hint_of;
+using reports::replaced;
+using sim::Selection;
 
 // Scripts and CI depend on these values.
 enum class ExitStatus : int {
@@ -24,27 +31,6 @@ enum class ExitStatus : int {
   interrupted = 130,  // the results so far are reported and saved
 };
 
-// The scenario files to run, and the changes that flags make to them.
-struct Selection {
-  std::vector<std::string> files;
-  std::optional<std::uint64_t> seed = {};  // instead of the file's
-  std::vector<sim::Override> overrides = {};
-  std::optional<std::string> sync = {};    // A, or A+B
-  std::optional<std::string> system = {};  // instead of the file's
-  bool expectations = true;
-  // Maelstrom's flags as they can be typed again, each after a space, and the changes that they
-  // stand for. These apply before `overrides`.
-  std::string maelstrom_flags = {};
-  std::vector<sim::Override> maelstrom_overrides = {};
-  bool is_compared = false;  // with other strategies, which must all get the same versions
-};
-
-// `error: WHAT`, and `  hint: HINT` unless that is empty.
-[[nodiscard]] std::string error_text(std::string_view what, std::string_view hint = {});
-// ``did you mean `NEAREST`? KIND: a, b, c``.
-[[nodiscard]] std::string hint_of(std::string_view name, const std::vector<std::string>& known,
-                                  std::string_view kind);
-[[nodiscard]] std::string replaced(std::string text, std::string_view from, std::string_view to);
 // Replaces each name by its value, in order. A line that uses an empty value is left out.
 using TemplateValues = std::vector<std::pair<std::string_view, std::string>>;
 [[nodiscard]] std::string filled_template(std::string_view text, const TemplateValues& values);

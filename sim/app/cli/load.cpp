@@ -139,11 +139,6 @@ std::vector<sim::Override> overrides_of(const Selection& selection) {
   return out;
 }
 
-std::string sync_of(const Schedule& schedule) {
-  const auto& all = schedule.node.sync.mechanisms;
-  return all.empty() ? "none" : join(all, "+", [](const auto& each) { return each.name; });
-}
-
 std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool in_worker) {
   const auto schedule = scenario.materialise(seed);
   if (!schedule) return text_of(schedule.error());

@@ -13,6 +13,9 @@
 
 namespace rejoin::app {
 
+using sim::simplest_versions;
+using sim::sync_of;
+
 // What the linked plugins let a file name.
 [[nodiscard]] const sim::Vocabulary& vocabulary();
 
@@ -29,14 +32,6 @@ struct Job {
 
 // What --system, --sync and --set change, in the order in which it applies.
 [[nodiscard]] std::vector<sim::Override> overrides_of(const Selection& selection);
-
-// For a mechanism that cannot work without versions.
-[[nodiscard]] inline sim::Override simplest_versions() {
-  return {"versions", "timestamp"};
-}
-
-// The mechanisms as --sync takes them: `none`, `rejoin-sync+read-repair`.
-[[nodiscard]] std::string sync_of(const Schedule& schedule);
 
 // The error is text for standard error: all that is wrong with all of them.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load(const Selection& selection);

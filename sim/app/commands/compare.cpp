@@ -15,6 +15,7 @@
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/compare/command.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/baselines.hpp"
 #include "sim/app/outputs/outputs.hpp"
@@ -22,7 +23,6 @@
 #include "sim/app/search/compare_runs.hpp"
 #include "sim/explore/compare/compare.hpp"
 #include "sim/explore/compare/mixed.hpp"
-#include "sim/explore/compare/plan.hpp"
 #include "sim/explore/compare/race.hpp"
 #include "sim/explore/compare/ranking.hpp"
 
@@ -362,7 +362,8 @@ void read_subjects(Args& args, CompareCommand& command) {
   if (!args.text("--system").empty()) {
     command.flag = "--system";
     command.strategies = read_systems(args);
-    if (!words.empty()) mix_candidates(read_strategies(args, join(words, " ")), command);
+    if (!words.empty())
+      sim::planning::mix_candidates(read_strategies(args, join(words, " ")), command);
   } else if (!words.empty()) {
     command.strategies = read_strategies(args, join(words, " "));
   } else {
@@ -372,21 +373,22 @@ void read_subjects(Args& args, CompareCommand& command) {
 
 Action read_flags(Args& args) {
   constexpr std::uint64_t kSeedsMax = 1'000'000;
-  CompareCommand command{.selection = {.files = args.all("FILE"),
-                                       .overrides = read_overrides(args),
-                                       .is_compared = true},
-                         .vary = read_vary(args),
-                         .seeds = args.seed_range("--seeds", kSeedsMax),
-                         .jobs = read_jobs(args),
-                         .reference = args.text("--reference"),
-                         .metrics = read_metrics(args),
-                         .save_baseline = read_baseline_name(args, "--save-baseline"),
-                         .baseline = read_baseline_name(args, "--baseline"),
-                         .outputs = read_outputs(args, infos_of(kFormats)),
-                         .verbose = args.has("--verbose")};
+  CompareCommand command;
+  command.selection = {
+      .files = args.all("FILE"), .overrides = read_overrides(args), .is_compared = true};
+  command.vary = read_vary(args);
+  command.seeds = args.seed_range("--seeds", kSeedsMax);
+  command.jobs = read_jobs(args);
+  command.reference = args.text("--reference");
+  command.metrics = read_metrics(args);
+  command.save_baseline = read_baseline_name(args, "--save-baseline");
+  command.baseline = read_baseline_name(args, "--baseline");
+  command.outputs = read_outputs(args, infos_of(kFormats));
+  command.verbose = args.has("--verbose");
   read_subjects(args, command);
   args.forbid_empty({"--on", "--chunk", "--chunk-size", "--attempts", "--tasks"});
-  command.has_seeds = args.has("--seeds");
+  command.needs_all_seeds =
+      args.has("--seeds") || !command.baseline.empty() || !command.save_baseline.empty();
   command.may_confirm = !args.has("--no-confirm");
   command.restart = args.has("--restart");
   command.spread = read_spread(args, command.jobs);

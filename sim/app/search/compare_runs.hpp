@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/app/compare/command.hpp"
 #include "sim/app/inputs/inputs.hpp"
 #include "sim/app/search/spread.hpp"
 #include "sim/explore/compare/compare.hpp"
-#include "sim/explore/compare/plan.hpp"
 
 namespace rejoin::app::compare_command {
 

@@ -2,36 +2,34 @@
 
 #include <algorithm>
 
-#include "sim/app/cli/load.hpp"
+namespace rejoin::sim::planning {
 
-namespace rejoin::app::compare_command {
-
-const Vary* incidents_of(const CompareCommand& command) {
+const Vary* incidents_of(const CompareRequest& command) {
   const auto found = std::ranges::find_if(
       command.vary, [](const Vary& each) { return same_name(each.path, kIncidentPath); });
   return found == command.vary.end() ? nullptr : &*found;
 }
 
-void add_incidents(CompareCommand& command) {
+void add_incidents(CompareRequest& command, const Frontend& frontend) {
   if (incidents_of(command) != nullptr) return;
   Selection selection = command.selection;
-  auto jobs = load_open(selection);
-  if (!jobs) {
-    std::erase_if(selection.overrides, [](const sim::Override& each) {
+  auto loaded = frontend.load(selection);
+  if (!loaded) {
+    std::erase_if(selection.overrides, [](const Override& each) {
       return !normal_name(each.path).starts_with(kIncidentPath);
     });
-    jobs = load_open(selection);
+    loaded = frontend.load(selection);
   }
   // The caller reports the errors of the file.
-  const Words names = jobs ? jobs->front().scenario.question().incidents : Words{};
+  const Words names = loaded ? loaded->scenario.question().incidents : Words{};
   if (!names.empty())
     command.vary.push_back({.path = kIncidentPath, .values = names, .is_from_file = true});
 }
 
-Selection in_first_incident(Selection selection, const CompareCommand& command) {
+Selection in_first_incident(Selection selection, const CompareRequest& command) {
   if (const Vary* const incidents = incidents_of(command))
     selection.overrides.push_back({kIncidentPath, incidents->values.front()});
   return selection;
 }
 
-}  // namespace rejoin::app::compare_command
+}  // namespace rejoin::sim::planning

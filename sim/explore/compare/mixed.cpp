@@ -4,39 +4,38 @@
 
 #include "model/text/listing.hpp"
 #include "model/text/strings.hpp"
-#include "sim/app/cli/shell.hpp"
+#include "reports/shell_word.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/presets.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 
-namespace rejoin::app::compare_command {
+namespace rejoin::sim::planning {
 
 namespace {
 
-using Candidate = sim::ComparisonQuestion::Candidate;
-using Overrides = std::vector<sim::Override>;
+using Candidate = ComparisonQuestion::Candidate;
+using Overrides = std::vector<Override>;
 
 bool sets(const Candidate& candidate, std::string_view path) {
-  return std::ranges::any_of(candidate.overrides, [path](const sim::Override& each) {
-    return same_name(each.path, path);
-  });
+  return std::ranges::any_of(candidate.overrides,
+                             [path](const Override& each) { return same_name(each.path, path); });
 }
 
-Overrides without_builtin_settings(const sim::Tree& file) {
+Overrides without_builtin_settings(const Tree& file) {
   Overrides out;
   // The values of a preset go with `sync`.
-  const auto remove = [&out](const std::string& path, const sim::Tree& value) {
-    if (value.mark.source == nullptr || !value.mark.source->file.starts_with(sim::kPresetSource))
-      out.push_back({path, std::string(sim::kUnset)});
+  const auto remove = [&out](const std::string& path, const Tree& value) {
+    if (value.mark.source == nullptr || !value.mark.source->file.starts_with(kPresetSource))
+      out.push_back({path, std::string(kUnset)});
   };
-  for (const sim::Entry& entry : file.entries) {
+  for (const Entry& entry : file.entries) {
     if (same_name(entry.key, "sync")) {
       out.push_back({"sync", "none"});
-    } else if (sim::is_of_builtin_node("", entry.key)) {
+    } else if (is_of_builtin_node("", entry.key)) {
       remove(entry.key, entry.value);
     } else {
-      for (const sim::Entry& part : entry.value.entries) {
-        if (sim::is_of_builtin_node(normal_name(entry.key), part.key))
+      for (const Entry& part : entry.value.entries) {
+        if (is_of_builtin_node(normal_name(entry.key), part.key))
           remove(entry.key + "." + part.key, part.value);
       }
     }
@@ -44,19 +43,19 @@ Overrides without_builtin_settings(const sim::Tree& file) {
   return out;
 }
 
-Overrides without_system(const sim::Tree& file) {
+Overrides without_system(const Tree& file) {
   Overrides out;
-  const sim::Tree* const cluster = file.find("cluster");
+  const Tree* const cluster = file.find("cluster");
   for (const std::string key : {"system", "setup"}) {
     if (cluster != nullptr && cluster->find(key) != nullptr)
-      out.push_back({"cluster." + key, std::string(sim::kUnset)});
+      out.push_back({"cluster." + key, std::string(kUnset)});
   }
   return out;
 }
 
 }  // namespace
 
-void mix_candidates(const Words& strategies, CompareCommand& command) {
+void mix_candidates(const Words& strategies, CompareRequest& command) {
   const auto add = [&command](const std::string& path, const std::string& name) {
     Candidate& candidate = command.candidates.emplace_back();
     candidate.name = name;
@@ -64,20 +63,20 @@ void mix_candidates(const Words& strategies, CompareCommand& command) {
   };
   for (const std::string& name : strategies) add("sync", name);
   for (const std::string& name : command.strategies) add("cluster.system", name);
-  command.mixed_flags = " --sync " + shell_word(join(strategies, ",")) + " --system " +
-                        shell_word(join(command.strategies, ","));
+  command.mixed_flags = " --sync " + reports::shell_word(join(strategies, ",")) + " --system " +
+                        reports::shell_word(join(command.strategies, ","));
   command.strategies.insert(command.strategies.begin(), strategies.begin(), strategies.end());
   command.flag = "";
 }
 
-bool applies_to(const CompareCommand& command, std::size_t candidate, const std::string& path) {
+bool applies_to(const CompareRequest& command, std::size_t candidate, const std::string& path) {
   if (command.is_external.empty()) return true;
   const Words keys = split_at(normal_name(path) + ".-", ".");
   if (!command.is_external[candidate]) return keys[0] != "cluster" || keys[1] != "system";
-  return !sim::is_of_builtin_node("", keys[0]) && !sim::is_of_builtin_node(keys[0], keys[1]);
+  return !is_of_builtin_node("", keys[0]) && !is_of_builtin_node(keys[0], keys[1]);
 }
 
-void separate_settings(const sim::Tree& file, CompareCommand& command) {
+void separate_settings(const Tree& file, CompareRequest& command) {
   const Overrides for_builtin = without_system(file);
   const Overrides for_systems = without_builtin_settings(file);
   const auto is_external = [&](const Candidate& each) {
@@ -94,4 +93,4 @@ void separate_settings(const sim::Tree& file, CompareCommand& command) {
   }
 }
 
-}  // namespace rejoin::app::compare_command
+}  // namespace rejoin::sim::planning

@@ -12,10 +12,7 @@
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "reports/comparison/words.hpp"
-#include "sim/app/cli/shell.hpp"
-#include "sim/app/compare/forecast.hpp"
-#include "sim/app/compare/identity.hpp"
-#include "sim/app/memory.hpp"
+#include "reports/terminal/errors.hpp"
 #include "sim/explore/compare/incidents.hpp"
 #include "sim/explore/compare/mixed.hpp"
 #include "sim/run/systems/builtin/doubts.hpp"
@@ -24,9 +21,13 @@
 #include "sim/run/systems/system.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 
-namespace rejoin::app::compare_command {
+namespace rejoin::sim::planning {
 
 namespace {
+
+using reports::error_text;
+using reports::hint_of;
+using reports::replaced;
 
 // What a value measures, so that costs can be fitted to it: nanoseconds, bytes, millionths, a
 // count, or the keys of a range (key-1..key-100).
@@ -68,7 +69,7 @@ class Complaints {
 };
 
 // The file with that strategy, or that system.
-Selection with_strategy(const CompareCommand& command, const std::string& strategy) {
+Selection with_strategy(const CompareRequest& command, const std::string& strategy) {
   Selection out = command.selection;
   if (command.flag == "--sync") out.sync = strategy;
   if (command.flag == "--system") out.system = strategy;
@@ -77,9 +78,9 @@ Selection with_strategy(const CompareCommand& command, const std::string& strate
 }
 
 // A candidate's own settings come first, so that --set applies to every candidate.
-Selection with_candidate(Selection selection, const CompareCommand& command, std::size_t strategy) {
+Selection with_candidate(Selection selection, const CompareRequest& command, std::size_t strategy) {
   if (command.candidates.empty()) return selection;
-  const std::vector<sim::Override>& own = command.candidates[strategy].overrides;
+  const std::vector<Override>& own = command.candidates[strategy].overrides;
   selection.overrides.insert(selection.overrides.begin(), own.begin(), own.end());
   return selection;
 }
@@ -88,18 +89,18 @@ Selection with_candidate(Selection selection, const CompareCommand& command, std
 // those with merkle, and nothing of the others, which go without it.
 class ComparedMechanisms {
  public:
-  explicit ComparedMechanisms(const CompareCommand& command) : command_(command) {
+  ComparedMechanisms(const CompareRequest& command, const Frontend& frontend) : command_(command) {
     for (const std::string& strategy : command.strategies) {
       std::set<std::string>& names = of_.emplace_back();
       Selection selection = in_first_incident(with_strategy(command, strategy), command);
-      std::erase_if(selection.overrides, [&](const sim::Override& each) {
+      std::erase_if(selection.overrides, [&](const Override& each) {
         return !about(each.path).empty() || !applies_to(command, of_.size() - 1, each.path);
       });
       // What is wrong with it is told when it is loaded with all that was asked for.
-      const auto jobs = load_open(with_candidate(selection, command, of_.size() - 1));
-      if (!jobs && wrong_.empty()) wrong_ = jobs.error();
-      if (!jobs) continue;
-      const auto schedule = jobs->front().scenario.materialise(command.seeds.first);
+      const auto loaded = frontend.load(with_candidate(selection, command, of_.size() - 1));
+      if (!loaded && wrong_.empty()) wrong_ = loaded.error();
+      if (!loaded) continue;
+      const auto schedule = loaded->scenario.materialise(command.seeds.first);
       if (!schedule) continue;
       for (const auto& each : schedule->node.sync.mechanisms) names.insert(normal_name(each.name));
     }
@@ -131,30 +132,31 @@ class ComparedMechanisms {
     return normal_name(path.substr(dot + 1, path.find('.', dot + 1) - dot - 1));
   }
 
-  const CompareCommand& command_;
+  const CompareRequest& command_;
   std::vector<std::set<std::string>> of_;  // by strategy
   std::string wrong_;                      // with the first that cannot be loaded
 };
 
-Selection selection_of(const CompareCommand& command, const ComparedMechanisms& mechanisms,
+Selection selection_of(const CompareRequest& command, const ComparedMechanisms& mechanisms,
                        std::size_t strategy) {
   Selection out = with_strategy(command, command.strategies[strategy]);
   std::erase_if(out.overrides,
-                [&](const sim::Override& each) { return !mechanisms.takes(strategy, each.path); });
+                [&](const Override& each) { return !mechanisms.takes(strategy, each.path); });
   return with_candidate(std::move(out), command, strategy);
 }
 
 // Whether such a run fits into memory depends on the scale, which is chosen later.
-bool is_valid_long_run(const sim::Scenario& scenario, std::uint64_t seed) {
+bool is_valid_long_run(const Scenario& scenario, std::uint64_t seed) {
   const auto schedule = scenario.materialise(seed);
-  return schedule && sim::complaints_about(*schedule).empty() && sim::is_long_run(*schedule);
+  return schedule && complaints_about(*schedule).empty() && is_long_run(*schedule);
 }
 
 // Every strategy in every cell is a scenario that can be run: what is wrong with one of them is
 // told before anything runs.
-tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
+tl::expected<Scenarios, std::string> load_all(const CompareRequest& command,
                                               const ComparedMechanisms& mechanisms,
-                                              const ComparisonRecord& record) {
+                                              const ComparisonRecord& record,
+                                              const Frontend& frontend) {
   Scenarios out;
   Complaints wrong;
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
@@ -165,13 +167,13 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
       for (const auto& [varied, value] : ranges::views::zip(record.vary, values)) {
         if (varied.is_had_by(s)) selection.overrides.push_back({varied.path, value});
       }
-      auto jobs = load_open(selection);
-      if (!jobs) {
-        wrong.add(jobs.error(), command.vary, record.name_of(cell));
+      auto loaded = frontend.load(selection);
+      if (!loaded) {
+        wrong.add(loaded.error(), command.vary, record.name_of(cell));
         continue;
       }
-      const std::string problems = problems_of(jobs->front().scenario, record.first_seed, true);
-      if (!problems.empty() && !is_valid_long_run(jobs->front().scenario, record.first_seed)) {
+      const std::string problems = frontend.validate(loaded->scenario, record.first_seed);
+      if (!problems.empty() && !is_valid_long_run(loaded->scenario, record.first_seed)) {
         const std::string subject = command.candidates.empty() ? record.flag : "candidate";
         const std::string what =
             subject.empty() ? "This scenario cannot be run:"
@@ -179,7 +181,7 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
                                           record.strategies[s]);
         wrong.add(what + "\n" + problems, command.vary, record.name_of(cell));
       }
-      cells.push_back(std::move(jobs->front().scenario));
+      cells.push_back(std::move(loaded->scenario));
     }
   }
   if (!wrong.text().empty()) return tl::unexpected(wrong.text());
@@ -187,30 +189,30 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
 }
 
 // Once, for the first cell that has such a warning.
-void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& record) {
+void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& record, Words& notes) {
   for (const auto& cells : scenarios) {
     for (std::size_t cell = 0; cell < cells.size(); ++cell) {
       const auto schedule = cells[cell].materialise(record.first_seed);
-      const auto warning = schedule ? sim::placement_warning(*schedule) : std::nullopt;
+      const auto warning = schedule ? placement_warning(*schedule) : std::nullopt;
       if (!warning) continue;
       const std::string with = record.vary.empty() ? "" : "with " + record.name_of(cell) + ": ";
-      print_error("warning: " + with + *warning + "\n");
+      notes.push_back("warning: " + with + *warning + "\n");
       return;
     }
   }
 }
 
 // A strategy that does not use a varied setting is one candidate, and not one for each value.
-void mark_unused_settings(const Scenarios& scenarios, ComparisonRecord& record) {
+void mark_unused_settings(const Scenarios& scenarios, ComparisonRecord& record, Words& notes) {
   std::map<std::string, Words> unaffected;  // strategies, by path
   for (std::size_t s = 0; s < scenarios.size() && !record.vary.empty(); ++s) {
     std::vector<std::string> unused;
     std::set<std::string> kinds;
-    for (const sim::Scenario& cell : scenarios[s]) {
+    for (const Scenario& cell : scenarios[s]) {
       const auto schedule = cell.materialise(record.first_seed);
       if (!schedule) continue;
       kinds.insert(schedule->node.replication.name);
-      for (std::string& path : sim::unused_settings(*schedule)) unused.push_back(std::move(path));
+      for (std::string& path : unused_settings(*schedule)) unused.push_back(std::move(path));
     }
     for (VariedPath& varied : record.vary) {
       const auto is_it = [&varied](const std::string& path) {
@@ -223,14 +225,14 @@ void mark_unused_settings(const Scenarios& scenarios, ComparisonRecord& record) 
     }
   }
   for (const auto& [path, names] : unaffected)
-    print_error(fmt::format("note: {} does not apply to {}\n", path, join(names)));
+    notes.push_back(fmt::format("note: {} does not apply to {}\n", path, join(names)));
 }
 
 // Text for standard error if the goal tolerates an invariant that no run lists under `check`.
 std::string tolerance_problem(const Scenarios& scenarios, const ComparisonRecord& record) {
   std::vector<std::string> unlisted = record.goal.tolerate;
   for (const auto& cells : scenarios) {
-    for (const sim::Scenario& cell : cells) {
+    for (const Scenario& cell : cells) {
       if (unlisted.empty()) return {};
       const auto schedule = cell.materialise(record.first_seed);
       if (!schedule) continue;
@@ -247,7 +249,7 @@ bool replicate_differently(const Scenarios& scenarios, std::uint64_t seed) {
   std::set<std::string> kinds;
   std::set<std::uint32_t> copies;
   for (const auto& cells : scenarios) {
-    for (const sim::Scenario& each : cells) {
+    for (const Scenario& each : cells) {
       const auto schedule = each.materialise(seed);
       if (!schedule || !capabilities_of(*schedule).has_node_options) return false;
       kinds.insert(schedule->node.replication.name);
@@ -259,7 +261,7 @@ bool replicate_differently(const Scenarios& scenarios, std::uint64_t seed) {
 }
 
 // A step that writes this many keys stands for a data set.
-void note_small_values(const sim::Scenario& scenario, std::uint64_t seed) {
+void note_small_values(const Scenario& scenario, std::uint64_t seed, Words& notes) {
   constexpr std::size_t kDataSetKeys = 5'000;
   const auto schedule = scenario.materialise(seed);
   if (!schedule || !schedule->preload.empty() || !capabilities_of(*schedule).has_node_options)
@@ -268,14 +270,14 @@ void note_small_values(const sim::Scenario& scenario, std::uint64_t seed) {
     const auto* const load = std::get_if<action::Operate>(&step.action);
     if (load == nullptr || load->kind != OperationKind::write || load->keys.size() < kDataSetKeys)
       continue;
-    print_error(
+    notes.push_back(
         "note: `write` stores values of a few bytes, which favours full copies; `preload` sets "
         "their size\n");
     return;
   }
 }
 
-std::vector<VariedPath> vary_of(const CompareCommand& command,
+std::vector<VariedPath> vary_of(const CompareRequest& command,
                                 const ComparedMechanisms& mechanisms) {
   std::vector<VariedPath> out;
   for (const Vary& each : command.vary) {
@@ -299,41 +301,42 @@ std::string strategy_of(const Schedule& schedule, const std::vector<Vary>& vary)
       return each.path.ends_with(".settings." + setting.first);
     });
   });
-  const std::string words = sim::words_of(system);
+  const std::string words = words_of(system);
   return words.empty() ? sync_of(schedule) : words;
 }
 
 // A description is true of one strategy at most, so it names the file's own.
-std::string about_of(const Job& job, const Schedule& schedule) {
+std::string about_of(const LoadedFile& base, const Schedule& schedule) {
   const bool is_built_in = capabilities_of(schedule).has_node_options;
-  if (!is_built_in || schedule.about.empty() || job.scenario.has("candidates") ||
-      !job.scenario.is_as_described())
+  if (!is_built_in || schedule.about.empty() || base.scenario.has("candidates") ||
+      !base.scenario.is_as_described())
     return schedule.about;
   return "Scenario description (written for " + sync_of(schedule) + "): " + schedule.about;
 }
 
 // Parameters of mechanisms are left out, because the file's own strategy may not have them.
-tl::expected<std::vector<Job>, std::string> load_without_strategy(Selection selection) {
+tl::expected<LoadedFile, std::string> load_without_strategy(Selection selection,
+                                                            const Frontend& frontend) {
   selection.expectations = false;
-  std::erase_if(selection.overrides, [](const sim::Override& each) {
-    return normal_name(each.path).starts_with("sync.");
-  });
-  return load_open(selection);
+  std::erase_if(selection.overrides,
+                [](const Override& each) { return normal_name(each.path).starts_with("sync."); });
+  return frontend.load(selection);
 }
 
 // The scenario in each incident of the file, including those that --vary leaves out.
-std::vector<sim::Scenario> in_each_incident(const CompareCommand& command,
-                                            const ComparedMechanisms& mechanisms) {
-  std::vector<sim::Scenario> out;
+std::vector<Scenario> in_each_incident(const CompareRequest& command,
+                                       const ComparedMechanisms& mechanisms,
+                                       const Frontend& frontend) {
+  std::vector<Scenario> out;
   if (incidents_of(command) == nullptr) return out;
-  CompareCommand whole{.selection = command.selection};
-  add_incidents(whole);
+  CompareRequest whole{.selection = command.selection};
+  add_incidents(whole, frontend);
   for (const std::string& name : incidents_of(whole.vary.empty() ? command : whole)->values) {
     // An incident may be valid only with a strategy, as one with a `repair` step is.
     for (Selection selection : {command.selection, selection_of(command, mechanisms, 0)}) {
       selection.overrides.push_back({kIncidentPath, name});
-      if (const auto jobs = load_without_strategy(selection)) {
-        out.push_back(jobs->front().scenario);
+      if (const auto loaded = load_without_strategy(selection, frontend)) {
+        out.push_back(loaded->scenario);
         break;
       }
     }
@@ -342,39 +345,37 @@ std::vector<sim::Scenario> in_each_incident(const CompareCommand& command,
 }
 
 // The plan without its scenarios.
-tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& command,
-                                                     const ComparedMechanisms& mechanisms) {
+tl::expected<Plan, std::string> begin_plan(const CompareRequest& command,
+                                           const ComparedMechanisms& mechanisms,
+                                           const Frontend& frontend) {
   std::string wrong;
   const auto complain = [&wrong](const std::string& text) {
     if (wrong.find(text) == std::string::npos) wrong += text;
   };
-  for (const sim::Override& each : command.selection.overrides) {
+  for (const Override& each : command.selection.overrides) {
     complain(mechanisms.wrong("--set", each.path));
   }
   for (const Vary& each : command.vary) {
     complain(mechanisms.wrong(each.is_from_file ? "condition" : "--vary", each.path));
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
-  auto jobs = load_without_strategy(command.selection);
-  if (!jobs) jobs = load_without_strategy(in_first_incident(command.selection, command));
-  if (!jobs) return tl::unexpected(jobs.error());
-  const Job& job = jobs->front();
-  const auto schedule = job.scenario.materialise(command.seeds.first);
+  auto loaded = load_without_strategy(command.selection, frontend);
+  if (!loaded)
+    loaded = load_without_strategy(in_first_incident(command.selection, command), frontend);
+  if (!loaded) return tl::unexpected(loaded.error());
+  const LoadedFile& base = *loaded;
+  const auto schedule = base.scenario.materialise(command.seeds.first);
   const bool runs_own_system = schedule && !capabilities_of(*schedule).has_node_options;
   if (command.flag == "--sync" && runs_own_system) {
     return tl::unexpected(error_text(
-        "--sync compares strategies of the built-in node, but " + job.file + " runs another system",
+        "--sync compares strategies of the built-in node, but " + base.file +
+            " runs another system",
         "name that system with --system too, or use --vary cluster.system.settings.NAME=A,B"));
   }
   ComparisonRecord out;
-  out.rejoin = kVersion;
-  out.commit = build_commit();
-  out.scenario = job.scenario.name();
-  out.file = job.file;
-  if (schedule) out.about = about_of(job, *schedule);
-  const ScenarioIdentity identity =
-      identity_of(job, in_each_incident(command, mechanisms), command.selection.overrides);
-  out.fingerprint = identity.current.whole;
+  out.scenario = base.scenario.name();
+  out.file = base.file;
+  if (schedule) out.about = about_of(base, *schedule);
   out.strategies = command.strategies;
   out.flag = command.flag;
   if (out.flag.empty() && command.candidates.empty())
@@ -385,39 +386,40 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
     Selection of_strategy = selection_of(command, mechanisms, i);
     of_strategy.sync.reset();
     of_strategy.system.reset();
-    out.flags.push_back(appended_flags(of_strategy));
+    out.flags.push_back(frontend.flags(of_strategy));
   }
-  out.all_flags = command.mixed_flags + appended_flags(command.selection);
+  out.all_flags = command.mixed_flags + frontend.flags(command.selection);
   out.vary = vary_of(command, mechanisms);
   out.first_seed = command.seeds.first;
   out.seeds_asked = command.seeds.count();
-  out.thresholds = job.scenario.thresholds();
-  out.goal = job.scenario.question().goal;
+  out.thresholds = base.scenario.thresholds();
+  out.goal = base.scenario.question().goal;
   out.goal.is_asked |= incidents_of(command) != nullptr;
-  // Thresholds and baselines need every seed of every strategy.
-  out.is_raced = out.goal.is_asked && !command.has_seeds && out.thresholds.empty() &&
-                 command.baseline.empty() && command.save_baseline.empty();
-  out.settings = job.scenario.resolved();
+  // Thresholds need every seed of every strategy.
+  out.is_raced = out.goal.is_asked && !command.needs_all_seeds && out.thresholds.empty();
+  out.settings = base.scenario.resolved();
   for (const MetricSpec& spec : metric_specs()) {
     out.help.emplace(spec.name, spec.help);
   }
   out.metrics = command.metrics;
-  return ComparisonPlan{.record = std::move(out), .identity = identity};
+  return Plan{.record = std::move(out),
+              .base = base,
+              .incidents = in_each_incident(command, mechanisms, frontend)};
 }
 
 // Text for standard error if a setting would erase what tells the strategies apart.
-std::string overlap_problem(const CompareCommand& command) {
+std::string overlap_problem(const CompareRequest& command) {
   const auto setters = [&command](const std::string& path) {
     Words names;
     for (const auto& candidate : command.candidates) {
-      const auto is_it = [&](const sim::Override& each) {
-        return same_name(each.path, path) && each.value != sim::kUnset;
+      const auto is_it = [&](const Override& each) {
+        return same_name(each.path, path) && each.value != kUnset;
       };
       if (std::ranges::any_of(candidate.overrides, is_it)) names.push_back(candidate.name);
     }
     return names;
   };
-  for (const sim::Override& each : command.selection.overrides) {
+  for (const Override& each : command.selection.overrides) {
     if (same_name(each.path, kIncidentPath) && incidents_of(command) != nullptr)
       return error_text("`incident` is both set and varied", "use only --set or only --vary");
     const bool replaces_all = command.flag == "--sync" || !command.candidates.empty();
@@ -437,7 +439,7 @@ std::string overlap_problem(const CompareCommand& command) {
 }
 
 // Text for standard error; empty if the command can run.
-std::string command_problem(const CompareCommand& command) {
+std::string command_problem(const CompareRequest& command) {
   constexpr std::uint64_t kCellsMax = 10'000;
   constexpr std::uint64_t kRunsMax = 10'000'000;
   std::uint64_t cells = 1;
@@ -455,26 +457,28 @@ std::string command_problem(const CompareCommand& command) {
 }
 
 // The command that works, if all that some strategies lack is versions.
-std::string versions_hint(CompareCommand command) {
+std::string versions_hint(CompareRequest command, const Frontend& frontend) {
   if (command.flag != "--sync") return {};
   std::erase_if(command.selection.overrides,
-                [](const sim::Override& each) { return same_name(each.path, "versions"); });
+                [](const Override& each) { return same_name(each.path, "versions"); });
   command.selection.overrides.push_back(simplest_versions());
-  const ComparedMechanisms mechanisms(command);
-  auto plan = begin_plan(command, mechanisms);
-  if (!plan || !load_all(command, mechanisms, plan->record)) return {};
+  const ComparedMechanisms mechanisms(command, frontend);
+  auto plan = begin_plan(command, mechanisms, frontend);
+  if (!plan || !load_all(command, mechanisms, plan->record, frontend)) return {};
   plan->record.seeds = plan->record.seeds_asked;
   return "  hint: give all strategies versions: " + reports::compare_command(plan->record) + "\n";
 }
 
 }  // namespace
 
-tl::expected<CompareCommand, std::string> with_question(CompareCommand command) {
-  add_incidents(command);
-  const auto jobs = load_without_strategy(in_first_incident(command.selection, command));
-  if (!jobs) return tl::unexpected(jobs.error());
-  const sim::ComparisonQuestion& question = jobs->front().scenario.question();
-  for (const sim::ComparisonQuestion::Condition& condition : question.conditions) {
+tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
+                                                        const Frontend& frontend) {
+  add_incidents(command, frontend);
+  const auto loaded =
+      load_without_strategy(in_first_incident(command.selection, command), frontend);
+  if (!loaded) return tl::unexpected(loaded.error());
+  const ComparisonQuestion& question = loaded->scenario.question();
+  for (const ComparisonQuestion::Condition& condition : question.conditions) {
     const auto is_it = [&](const auto& each) { return same_name(each.path, condition.path); };
     if (std::ranges::any_of(command.vary, is_it) ||
         std::ranges::any_of(command.selection.overrides, is_it)) {
@@ -486,12 +490,12 @@ tl::expected<CompareCommand, std::string> with_question(CompareCommand command) 
   if (command.strategies.empty()) command.candidates = question.candidates;
   if (!command.candidates.empty()) {
     // A candidate's settings come before --set, so they can remove only what the file has.
-    const auto plain = load_open({.files = command.selection.files, .is_compared = true});
-    separate_settings((plain ? plain : jobs)->front().scenario.tree(), command);
+    const auto plain = frontend.load({.files = command.selection.files, .is_compared = true});
+    separate_settings((plain ? plain : loaded)->scenario.tree(), command);
   }
   if (!command.strategies.empty()) {
     // A parameter of the file's own mechanisms goes with them.
-    const ComparedMechanisms mechanisms(command);
+    const ComparedMechanisms mechanisms(command, frontend);
     std::erase_if(command.vary, [&](const Vary& each) {
       return each.is_from_file && !mechanisms.wrong("condition", each.path).empty();
     });
@@ -512,39 +516,38 @@ tl::expected<CompareCommand, std::string> with_question(CompareCommand command) 
   return command;
 }
 
-tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& command) {
-  const ComparedMechanisms mechanisms(command);
-  auto plan = begin_plan(command, mechanisms);
+tl::expected<Plan, std::string> plan_comparison(const CompareRequest& command,
+                                                const Frontend& frontend) {
+  const ComparedMechanisms mechanisms(command, frontend);
+  auto plan = begin_plan(command, mechanisms, frontend);
   if (!plan) return plan;
-  auto scenarios = load_all(command, mechanisms, plan->record);
-  if (!scenarios) return tl::unexpected(scenarios.error() + versions_hint(command));
+  auto scenarios = load_all(command, mechanisms, plan->record, frontend);
+  if (!scenarios) return tl::unexpected(scenarios.error() + versions_hint(command, frontend));
   if (std::string problem = tolerance_problem(*scenarios, plan->record); !problem.empty())
     return tl::unexpected(std::move(problem));
-  warn_of_placement(*scenarios, plan->record);
-  mark_unused_settings(*scenarios, plan->record);
-  note_small_values(scenarios->front().front(), plan->record.first_seed);
+  warn_of_placement(*scenarios, plan->record, plan->notes);
+  mark_unused_settings(*scenarios, plan->record, plan->notes);
+  note_small_values(scenarios->front().front(), plan->record.first_seed, plan->notes);
   if (Goal& goal = plan->record.goal;
       !goal.has_metric && replicate_differently(*scenarios, plan->record.first_seed))
     goal.minimize = "total_day_bytes";
   plan->scenarios = *std::move(scenarios);
-  const auto size = sim::size_comparison(plan->scenarios, plan->record,
-                                         {.jobs = command.jobs,
-                                          .machine = memory_limit(),
-                                          .worker = memory_limit(true),
-                                          .may_confirm = command.may_confirm});
-  if (!size) {
-    const sim::Complaint& wrong = size.error();
-    return tl::unexpected(
-        sim::to_text(plan->scenarios.front().front().at(wrong.where, wrong.what, wrong.allowed)));
-  }
-  plan->size = *size;
-  plan->forecast = forecast_of(*size, command.spread.has_value());
-  plan->record.scale = size->scale;
-  plan->record.distortion = size->distortion;
-  for (std::string& flags : plan->record.flags) {
-    if (size->is_scale_chosen) flags += fmt::format(" --set preload.scale={}", size->scale);
-  }
   return plan;
 }
 
-}  // namespace rejoin::app::compare_command
+tl::expected<ComparisonSize, std::string> choose_size(Plan& plan, const Resources& resources) {
+  const auto size = size_comparison(plan.scenarios, plan.record, resources);
+  if (!size) {
+    const Complaint& wrong = size.error();
+    return tl::unexpected(
+        to_text(plan.scenarios.front().front().at(wrong.where, wrong.what, wrong.allowed)));
+  }
+  plan.record.scale = size->scale;
+  plan.record.distortion = size->distortion;
+  for (std::string& flags : plan.record.flags) {
+    if (size->is_scale_chosen) flags += fmt::format(" --set preload.scale={}", size->scale);
+  }
+  return *size;
+}
+
+}  // namespace rejoin::sim::planning

@@ -1,18 +1,21 @@
-// Turns the flags of `rejoin compare` into a scenario for each strategy and cell.
+// Turns the request for a comparison into a scenario for each strategy and cell.
+//
+// It parses no flags and prints nothing. Every error is text for standard error.
 #pragma once
 
-#include <optional>
+#include <functional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
 #include "model/records/comparison_record.hpp"
-#include "sim/app/outputs/baselines.hpp"
-#include "sim/app/outputs/outputs.hpp"
-#include "sim/app/search/spread_flags.hpp"
 #include "sim/explore/compare/sizing.hpp"
+#include "sim/explore/fuzz/campaign.hpp"
+#include "sim/explore/selection.hpp"
 
-namespace rejoin::app::compare_command {
+namespace rejoin::sim::planning {
+
+using Words = std::vector<std::string>;
 
 // A path of the scenario and the values to try for it.
 struct Vary {
@@ -21,44 +24,54 @@ struct Vary {
   bool is_from_file = false;
 };
 
-struct CompareCommand {
-  Selection selection{};                                         // one file; no sync, no seed
-  Words strategies{};                                            // A, or A+B; or systems
-  std::string flag = "--sync";                                   // as ComparisonRecord has it
-  std::vector<sim::ComparisonQuestion::Candidate> candidates{};  // one for each strategy, or none
+struct CompareRequest {
+  Selection selection{};                                    // one file; no sync, no seed
+  Words strategies{};                                       // A, or A+B; or systems
+  std::string flag = "--sync";                              // as ComparisonRecord has it
+  std::vector<ComparisonQuestion::Candidate> candidates{};  // one for each strategy, or none
   std::vector<Vary> vary{};
-  sim::SeedRange seeds{};
-  std::uint32_t jobs = 1;
-  std::string reference{};      // empty: the first strategy
-  Words metrics{};              // to be shown; empty: the usual ones
-  std::string save_baseline{};  // a name; empty: none is saved
-  std::string baseline{};       // a name; empty: none is compared with
-  OutRequests outputs{};
-  bool verbose = false;
-  bool has_seeds = false;           // --seeds was given
-  bool may_confirm = true;          // scaled winners, at full size
-  bool restart = false;             // instead of resuming
-  std::optional<Spread> spread{};   // none: the runs are made on this machine
-  std::string chunk{};              // the file for the runs of one chunk; empty: a whole comparison
+  SeedRange seeds{};
+  std::string reference{};          // empty: the first strategy
+  Words metrics{};                  // to be shown; empty: the usual ones
   std::string mixed_flags{};        // --sync and --system, if both were given
   std::vector<bool> is_external{};  // by candidate; empty unless there are some of both kinds
+  bool needs_all_seeds = false;     // No strategy may drop out of a race.
 };
 
-using Scenarios = std::vector<std::vector<sim::Scenario>>;  // by strategy and cell
+struct LoadedFile {
+  std::string file;  // The user can type this name again.
+  Scenario scenario;
+};
 
-// The command with the file's `candidates`, unless it names strategies, and with those of the
-// file's `conditions` that it neither sets nor varies. The error is text for standard error.
-[[nodiscard]] tl::expected<CompareCommand, std::string> with_question(CompareCommand command);
+// The services that planning needs from the program that asks for a comparison.
+struct Frontend {
+  // Loads the selection's one file, without validating any seed.
+  std::function<tl::expected<LoadedFile, std::string>(const Selection&)> load;
+  // Returns the reasons why a worker cannot run that seed, or an empty string.
+  std::function<std::string(const Scenario&, std::uint64_t seed)> validate;
+  // Returns the flags that reproduce the selection, each after a space.
+  std::function<std::string(const Selection&)> flags;
+};
 
-struct ComparisonPlan {
-  ComparisonRecord record;  // as far as it is known before the first run
-  ScenarioIdentity identity;
+using Scenarios = std::vector<std::vector<Scenario>>;  // by strategy and cell
+
+// Adds the file's `candidates`, unless the request names strategies, and those of the file's
+// `conditions` that it neither sets nor varies.
+[[nodiscard]] tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
+                                                                      const Frontend& frontend);
+
+struct Plan {
+  ComparisonRecord record;  // It has no runs, version, commit or fingerprint yet.
+  LoadedFile base;          // This is the scenario without the strategies and the varied values.
+  std::vector<Scenario> incidents;  // These are the base scenario in each incident of the file.
   Scenarios scenarios{};
-  sim::ComparisonSize size{};
-  std::string forecast{};  // a line on time and memory for standard error; empty if it is quick
+  std::vector<std::string> notes{};  // Each is a line for standard error.
 };
-// The error is text for standard error.
-[[nodiscard]] tl::expected<ComparisonPlan, std::string> plan_comparison(
-    const CompareCommand& command);
+[[nodiscard]] tl::expected<Plan, std::string> plan_comparison(const CompareRequest& command,
+                                                              const Frontend& frontend);
 
-}  // namespace rejoin::app::compare_command
+// Fits the runs to the resources, and enters their scale into the plan's record.
+[[nodiscard]] tl::expected<ComparisonSize, std::string> choose_size(Plan& plan,
+                                                                    const Resources& resources);
+
+}  // namespace rejoin::sim::planning
