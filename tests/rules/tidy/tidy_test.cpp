@@ -78,7 +78,9 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"sim/scenario", {"model"}},
     {"reports", {"model", "sim/history"}},
     {"sim/faults", {"model", "sim/kernel"}},
-    {"sim/hosting", {"model", "sim/kernel", "sim/history", "sim/invariants", "sim/os"}},
+    {"sim/linux", {"model", "sim/kernel", "sim/os"}},
+    {"sim/hosting",
+     {"model", "sim/kernel", "sim/linux", "sim/history", "sim/invariants", "sim/os"}},
     {"sim/run",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults", "reports",
       "sim/history"}},
@@ -88,7 +90,8 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"sim/play", {"model", "sim/kernel", "sim/scenario", "reports", "sim/run", "sim/explore"}},
     {"sim/app",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults",
-      "sim/hosting", "reports", "sim/os", "sim/run", "sim/explore", "sim/history", "sim/serve"}},
+      "sim/hosting", "sim/linux", "reports", "sim/os", "sim/run", "sim/explore", "sim/history",
+      "sim/serve"}},
 };
 
 void check_includes(const Source& source, std::vector<std::string>& complaints) {
@@ -113,6 +116,26 @@ void check_includes(const Source& source, std::vector<std::string>& complaints) 
       complaints.push_back(source.path + ":" + std::to_string(n + 1) + ": " + from +
                            " may not include " + match[1].str());
     }
+  }
+}
+
+// The layers of sim/run, from the bottom. A subdirectory belongs to the layer of its parent.
+const std::vector<std::string> kRunLayers = {
+    "run.hpp",  "vocabulary.hpp", "base",    "metrics", "systems",   "reads",  "timeline",
+    "validate", "recovery",       "verdict", "causes",  "observers", "verify", "runner"};
+
+void check_run_layers(const Source& source, std::vector<std::string>& complaints) {
+  static const std::regex include("^\\s*#\\s*include\\s+\"(sim/run/[^\"]+)\"");
+  const auto layer_of = [](const fs::path& path) {
+    const fs::path within = path.lexically_normal().lexically_relative("sim/run");
+    return std::ranges::find(kRunLayers, within.begin()->string());
+  };
+  const auto own = layer_of(source.path);
+  if (own == kRunLayers.end()) complaints.push_back(source.path + ": is in none of kRunLayers");
+  for (const std::string& line : source.lines) {
+    std::smatch match;
+    if (std::regex_search(line, match, include) && layer_of(match[1].str()) > own)
+      complaints.push_back(source.path + ": " + match[1].str() + " is not in a lower layer");
   }
 }
 
@@ -178,16 +201,48 @@ TEST_CASE("includes point downwards only") {
 
 TEST_CASE("the include check notices a node that includes the simulator") {
   std::vector<std::string> complaints;
-  check_includes({"protocols/assembly/node.cpp", {"#include \"sim/kernel/kernel.hpp\""}}, complaints);
+  check_includes({"protocols/assembly/node.cpp", {"#include \"sim/kernel/kernel.hpp\""}},
+                 complaints);
   check_includes({"sim/invariants/world.cpp", {"#include \"protocols/store/store.hpp\""}},
                  complaints);
   check_includes({"sim/kernel/kernel.cpp", {"#include \"model/env.hpp\""}}, complaints);
   CHECK(complaints.size() == 2);
 }
 
+TEST_CASE("the include check notices a simulated Linux that includes its adapters") {
+  std::vector<std::string> complaints;
+  check_includes({"sim/hosting/a.cpp", {"#include \"sim/linux/kernel/linux.hpp\""}}, complaints);
+  CHECK(complaints.empty());
+  check_includes({"sim/linux/kernel/a.cpp", {"#include \"sim/hosting/witness.hpp\""}}, complaints);
+  CHECK(complaints.size() == 1);
+}
+
+TEST_CASE("no directory of sim/run includes one above it") {
+  std::vector<std::string> complaints;
+  for (const Source& source : sources_below({"sim/run"})) check_run_layers(source, complaints);
+  report(complaints);
+}
+
+TEST_CASE("the layer check notices an upward include and an unknown directory") {
+  const auto accepts = [](const std::string& from, const std::string& to) {
+    std::vector<std::string> complaints;
+    check_run_layers({"sim/run/" + from, {"#include \"sim/run/" + to + "\""}}, complaints);
+    return complaints.empty();
+  };
+  CHECK(accepts("verdict/a.cpp", "recovery/b.hpp"));
+  CHECK(accepts("systems/a.cpp", "systems/builtin/b.hpp"));
+  CHECK_FALSE(accepts("recovery/a.cpp", "verdict/b.hpp"));
+  CHECK_FALSE(accepts("systems/builtin/a.cpp", "causes/b.hpp"));
+  CHECK_FALSE(accepts("run.hpp", "base/b.hpp"));
+  CHECK_FALSE(accepts("unknown/a.cpp", "base/b.hpp"));
+  CHECK_FALSE(accepts("a.cpp", "base/b.hpp"));
+  CHECK_FALSE(accepts("runner/a.cpp", "unknown/b.hpp"));
+}
+
 // The protocols are one library, so the linker does not check this.
 TEST_CASE("a protocol includes only those that it is built on") {
   const std::map<std::string, std::set<std::string>> built_on = {
+      {"node", {}},
       {"log", {}},
       {"reconcile", {}},
       {"versions", {}},
@@ -202,16 +257,15 @@ TEST_CASE("a protocol includes only those that it is built on") {
       {"coordinator",
        {"client", "sync", "reconcile", "partitioning", "store", "versions", "membership", "raft",
         "log"}}};
-  static const std::regex include("^#include \"protocols/(\\w+)/(\\w+)");
+  static const std::regex include("^#include \"protocols/(\\w+)/");
   std::vector<std::string> complaints;
   for (const auto& [protocol, allowed] : built_on) {
     for (const Source& source : sources_below({"protocols/" + protocol})) {
       for (const std::string& line : source.lines) {
         std::smatch match;
         if (!std::regex_search(line, match, include)) continue;
-        // node/ also has the headers from which every component is made, and audit/ watches them
-        // all.
-        const bool is_base = (match[1] == "node" && match[2] != "node") || match[1] == "audit";
+        // Every component is made from node/, and may report to audit/. None includes assembly/.
+        const bool is_base = match[1] == "node" || (match[1] == "audit" && protocol != "node");
         if (match[1] == protocol || is_base || allowed.contains(match[1])) continue;
         complaints.push_back(source.path + ": " + line);
       }
