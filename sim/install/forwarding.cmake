@@ -1,0 +1,15 @@
+# Installs a forwarding header for each row of moved_headers.txt. It runs during `cmake --install`,
+# where `forwarding` is a directory for generated files.
+cmake_policy(VERSION 3.25)
+file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/moved_headers.txt" rows REGEX "^[^#]")
+foreach(row IN LISTS rows)
+  string(REGEX MATCHALL "[^ \t]+" paths "${row}")
+  list(POP_FRONT paths old)
+  set(text "// This header has moved.\n#pragma once\n\n")
+  foreach(path IN LISTS paths)
+    string(APPEND text "#include \"${path}\"\n")
+  endforeach()
+  file(CONFIGURE OUTPUT "${forwarding}/${old}" CONTENT "${text}")
+  cmake_path(GET old PARENT_PATH folder)
+  file(INSTALL "${forwarding}/${old}" DESTINATION "${CMAKE_INSTALL_PREFIX}/include/rejoin/${folder}")
+endforeach()
