@@ -12,8 +12,6 @@
 namespace rejoin::sim {
 namespace {
 
-using Who = Selector::Kind;
-
 std::vector<NodeId> all_nodes(const Moment& moment) {
   std::vector<NodeId> out;
   for (std::uint32_t n = 1; n <= moment.schedule.cluster.nodes; ++n) out.emplace_back(n);
@@ -69,13 +67,14 @@ std::vector<NodeId> draw_from(const std::vector<NodeId>& candidates, std::size_t
 }
 
 // Whose twins that are up a fault of machines strikes, too: those of whole groups.
-bool holds_twins(Who kind) {
-  return kind == Who::zone || kind == Who::nodes || kind == Who::all || kind == Who::others;
+bool holds_twins(Selector::Kind kind) {
+  return kind == Selector::Kind::zone || kind == Selector::Kind::nodes ||
+         kind == Selector::Kind::all || kind == Selector::Kind::others;
 }
 
 // The second machines of these nodes that a selector means without naming them.
-std::vector<Address> twins_of(const std::vector<NodeId>& nodes, Who kind, const Moment& moment,
-                              const std::vector<Address>& named_apart) {
+std::vector<Address> twins_of(const std::vector<NodeId>& nodes, Selector::Kind kind,
+                              const Moment& moment, const std::vector<Address>& named_apart) {
   std::vector<Address> out;
   if (!moment.of_network && !holds_twins(kind)) return out;
   for (const NodeId node : nodes) {
@@ -98,52 +97,52 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
   std::vector<NodeId> nodes = all_nodes(moment);
   const std::size_t majority = nodes.size() / 2 + 1;
   switch (selector.kind) {
-    case Who::node:
+    case Selector::Kind::node:
       return {selector.node};
-    case Who::leader:
+    case Selector::Kind::leader:
       return without({moment.world.leader()}, {NodeId()});
-    case Who::follower:
-    case Who::member:
-      return draw_from(members(moment, selector.kind == Who::member), 1, name, moment);
-    case Who::followers:
-    case Who::members:
-      return members(moment, selector.kind == Who::members);
-    case Who::majority:
+    case Selector::Kind::follower:
+    case Selector::Kind::member:
+      return draw_from(members(moment, selector.kind == Selector::Kind::member), 1, name, moment);
+    case Selector::Kind::followers:
+    case Selector::Kind::members:
+      return members(moment, selector.kind == Selector::Kind::members);
+    case Selector::Kind::majority:
       return draw_from(nodes, majority, "majority", moment);
-    case Who::minority:
+    case Selector::Kind::minority:
       // By the draws of the majority: in one step they are each other's complement.
       return without(nodes, draw_from(nodes, majority, "majority", moment));
-    case Who::random:
+    case Selector::Kind::random:
       return draw_from(nodes, selector.count, "random", moment);
-    case Who::owner:
-    case Who::owners:
+    case Selector::Kind::owner:
+    case Selector::Kind::owners:
       nodes = moment.owners != nullptr && moment.owners->contains(selector.argument)
                   ? moment.owners->at(selector.argument)
                   : owners(moment.world, selector.argument);
-      if (selector.kind == Who::owner && !nodes.empty()) nodes.resize(1);
+      if (selector.kind == Selector::Kind::owner && !nodes.empty()) nodes.resize(1);
       return nodes;
-    case Who::follower_of:
+    case Selector::Kind::follower_of:
       if (moment.world.primary_of(selector.argument).is_none()) return {};
       nodes = without(owners(moment.world, selector.argument),
                       {moment.world.primary_of(selector.argument)});
       return draw_from(nodes, 1, name, moment);
-    case Who::primary:
+    case Selector::Kind::primary:
       return without({moment.world.primary_of(selector.argument)}, {NodeId()});
-    case Who::zone:
+    case Selector::Kind::zone:
       return nodes_in_site(moment.schedule, selector.argument);
-    case Who::role:
+    case Selector::Kind::role:
       nodes = nodes_in_role(moment.schedule.cluster, selector.argument);
       return moment.of_joined ? started(nodes, moment) : nodes;
-    case Who::random_in_role:
+    case Selector::Kind::random_in_role:
       return draw_from(started(nodes_in_role(moment.schedule.cluster, selector.argument), moment),
                        1, name, moment);
-    case Who::nodes:
-    case Who::all:
+    case Selector::Kind::nodes:
+    case Selector::Kind::all:
       return nodes;
-    case Who::client:
-    case Who::clients:
-    case Who::twin:
-    case Who::others:  // needs the other sets
+    case Selector::Kind::client:
+    case Selector::Kind::clients:
+    case Selector::Kind::twin:
+    case Selector::Kind::others:  // needs the other sets
       break;
   }
   return {};
@@ -152,12 +151,12 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
 // The selector with who was found, where that says more than it says itself.
 Selector told(Selector selector, std::vector<NodeId> nodes) {
   switch (selector.kind) {
-    case Who::node:
-    case Who::client:
-    case Who::nodes:
-    case Who::clients:
-    case Who::all:
-    case Who::twin:
+    case Selector::Kind::node:
+    case Selector::Kind::client:
+    case Selector::Kind::nodes:
+    case Selector::Kind::clients:
+    case Selector::Kind::all:
+    case Selector::Kind::twin:
       return selector;
     default:
       break;
@@ -182,15 +181,16 @@ std::vector<Address> resolve_set(const Selectors& selectors, const Among& among,
   const Kernel& kernel = moment.kernel;
   std::set<Address> out;
   for (const Selector& selector : selectors) {
-    const Who kind = selector.kind;
-    const auto nodes = kind == Who::others ? among.others : find_nodes(selector, moment);
+    const Selector::Kind kind = selector.kind;
+    const auto nodes = kind == Selector::Kind::others ? among.others : find_nodes(selector, moment);
     said.push_back(told(selector, nodes));
     for (const NodeId node : nodes) out.insert(kernel.address_of(node));
-    const auto twins = kind == Who::twin ? kernel.twins_of(selector.node)
-                                         : twins_of(nodes, kind, moment, among.named_apart);
+    const auto twins = kind == Selector::Kind::twin
+                           ? kernel.twins_of(selector.node)
+                           : twins_of(nodes, kind, moment, among.named_apart);
     out.insert(twins.begin(), twins.end());
-    if (kind == Who::client) out.insert(kernel.address_of(selector.client));
-    if (kind != Who::clients && kind != Who::all) continue;
+    if (kind == Selector::Kind::client) out.insert(kernel.address_of(selector.client));
+    if (kind != Selector::Kind::clients && kind != Selector::Kind::all) continue;
     for (std::uint32_t c = 1; c <= moment.schedule.cluster.clients; ++c) {
       out.insert(kernel.address_of(ClientId(c)));
     }
@@ -204,7 +204,7 @@ Among among(const std::vector<Selectors>& sets, const Moment& moment) {
   for (const Selectors& set : sets) {
     for (const Selector& selector : set) {
       out.others = without(std::move(out.others), find_nodes(selector, moment));
-      if (selector.kind != Who::twin) continue;
+      if (selector.kind != Selector::Kind::twin) continue;
       for (const Address twin : moment.kernel.twins_of(selector.node))
         out.named_apart.push_back(twin);
     }
@@ -317,7 +317,8 @@ Selectors selectors_in(const Params& params, bool with_sets) {
 std::vector<Key> keys_of_owners(const Selectors& selectors) {
   std::vector<Key> out;
   for (const Selector& each : selectors) {
-    if (each.kind == Who::owner || each.kind == Who::owners) out.push_back(each.argument);
+    if (each.kind == Selector::Kind::owner || each.kind == Selector::Kind::owners)
+      out.push_back(each.argument);
   }
   return out;
 }
@@ -364,7 +365,7 @@ void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInje
 
 const Step* first_step_at_leader(const Schedule& schedule) {
   const auto has_leader = [](const Selectors& set) {
-    return std::ranges::count(set, Who::leader, &Selector::kind) != 0;
+    return std::ranges::count(set, Selector::Kind::leader, &Selector::kind) != 0;
   };
   for (const Step& step : schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);

@@ -26,8 +26,8 @@ bool is_before(const FactTime& a, const FactTime& b) {
 
 Damage damage_of(const Episode& episode, const FactTime& until) {
   Damage damage;
-  using Kind = Setback::Kind;
-  const auto count = [&](std::initializer_list<Kind> kinds) {
+  using Harm = Setback::Kind;
+  const auto count = [&](std::initializer_list<Harm> kinds) {
     std::set<NodeId> nodes;
     for (const Setback& each : episode.setbacks) {
       if (is_before(each.when, until) && std::ranges::count(kinds, each.kind) != 0)
@@ -35,15 +35,15 @@ Damage damage_of(const Episode& episode, const FactTime& until) {
     }
     return static_cast<std::uint32_t>(nodes.size());
   };
-  damage.crashes = count({Kind::crash});
-  damage.power_losses = count({Kind::unsynced_lost});
-  damage.disk_losses = count({Kind::disk_lost, Kind::disk_lied});
-  damage.disks_lie = count({Kind::disk_lied}) != 0;
-  damage.is_rolled_back = count({Kind::rollback}) != 0;
-  damage.has_promotion = count({Kind::promotion}) != 0;
-  damage.has_twin = count({Kind::twin}) != 0;
-  damage.keeps_logs = count({Kind::logs_lost}) == 0;
-  const std::size_t gone = count({Kind::disk_lost, Kind::disk_lied, Kind::eviction});
+  damage.crashes = count({Harm::crash});
+  damage.power_losses = count({Harm::unsynced_lost});
+  damage.disk_losses = count({Harm::disk_lost, Harm::disk_lied});
+  damage.disks_lie = count({Harm::disk_lied}) != 0;
+  damage.is_rolled_back = count({Harm::rollback}) != 0;
+  damage.has_promotion = count({Harm::promotion}) != 0;
+  damage.has_twin = count({Harm::twin}) != 0;
+  damage.keeps_logs = count({Harm::logs_lost}) == 0;
+  const std::size_t gone = count({Harm::disk_lost, Harm::disk_lied, Harm::eviction});
   damage.keeps_majority = gone == 0 || 2 * gone < episode.replicas;
   return damage;
 }
