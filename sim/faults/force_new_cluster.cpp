@@ -1,4 +1,5 @@
-// Restarts a node with the equivalent of etcd's --force-new-cluster (protocols/assembly/bootstrap.hpp).
+// Restarts a node with the equivalent of etcd's --force-new-cluster
+// (protocols/assembly/bootstrap.hpp).
 #include <algorithm>
 #include <memory>
 #include <utility>
