@@ -185,7 +185,7 @@ tl::expected<std::vector<std::string>, std::string> split_words(std::string_view
 }
 
 tl::expected<std::string, std::string> fill_in(std::string_view text, const PlaceholderScope& scope,
-                                               bool is_file) {
+                                               bool is_file, std::size_t* error_at) {
   using namespace placeholders;
   const PlaceholderScope within = strict_if(is_file, scope);
   std::string out;
@@ -218,6 +218,7 @@ tl::expected<std::string, std::string> fill_in(std::string_view text, const Plac
       out += '{';
       continue;
     }
+    if (!value && error_at != nullptr) *error_at = at;
     if (!value) return value;
     out += *value;
     at += list != 0 ? list - 1 : end;

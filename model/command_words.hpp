@@ -35,10 +35,12 @@ struct PlaceholderScope {
 };
 
 // The error names the placeholder that is wrong. In a file, `{{name}}` stands for `{name}`, and
-// `${name}` stays as it is unless that is a placeholder.
+// `${name}` stays as it is unless that is a placeholder. On an error, `error_at` receives the
+// offset of the placeholder.
 [[nodiscard]] tl::expected<std::string, std::string> fill_in(std::string_view text,
                                                              const PlaceholderScope& scope,
-                                                             bool is_file = false);
+                                                             bool is_file = false,
+                                                             std::size_t* error_at = nullptr);
 
 // The arguments of a command. A setting that stands alone may be several, and so is a list that is
 // separated by spaces. In an operator's command, so is a plain list that follows no option.

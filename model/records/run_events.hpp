@@ -26,6 +26,8 @@ namespace rejoin {
 
 struct RunEvents {
   static constexpr std::uint32_t kNone = 0xffffffff;
+  // The fate of a message that was still under way at the end of the run.
+  static constexpr std::uint32_t kFateUnderWay = 1;
 
   struct Message {
     MonotonicTime sent{};

@@ -1,6 +1,7 @@
 // An explanation for scripts and for the page (page/src/views/explanation.ts).
 
 #include "reports/json.hpp"
+#include "reports/cause/json.hpp"
 #include "reports/explanation/explanation.hpp"
 
 namespace rejoin::reports {
@@ -78,6 +79,7 @@ struct AsJson {
 
 std::string explanation_json(const Explanation& explanation, const ExplanationOptions& options) {
   using explaining::AsJson;
+  const FailureCause& cause = explanation.chain.cause;
   const Json out = {{"kind", "explanation"},
                     {"rejoin", options.version},
                     {"scenario", explanation.scenario},
@@ -93,6 +95,7 @@ std::string explanation_json(const Explanation& explanation, const ExplanationOp
                     {"halved", AsJson::of(explanation.halved)},
                     {"decisive_step", AsJson::of(explanation.step)},
                     {"chain", AsJson::of(explanation.chain.links)},
+                    {"cause", cause.failure.empty() ? Json() : cause_json(cause)},
                     {"twin", AsJson::of(explanation.twin)},
                     {"runs", explanation.runs},
                     {"interrupted", explanation.interrupted},

@@ -113,18 +113,7 @@ std::vector<Explanation::Link> main_links(std::vector<Explanation::Link> links, 
 // A lost write appears as a message, and again in the diagnosis, which also gives the reason.
 std::vector<Explanation::Link> without_repeated_losses(const std::vector<Explanation::Link>& all) {
   std::vector<Explanation::Link> out = all;
-  std::erase_if(out, [&all](const Explanation::Link& link) {
-    const std::string& says = link.says;  // `node-1 sends ReplicaWrite to node-2 (never arrives...`
-    const std::size_t verb = says.find(" sends ");
-    const std::size_t to = says.find(" to ", verb);
-    if (link.kind != "lost" || to == std::string::npos) return false;
-    const std::string receiver = says.substr(to, says.find('(', to) - to);
-    return std::ranges::any_of(all, [&](const Explanation::Link& other) {
-      return other.kind == "lost" && other.at == link.at &&
-             other.says.starts_with(says.substr(0, verb) + " sent ") &&
-             other.says.find(receiver) != std::string::npos;
-    });
-  });
+  std::erase_if(out, [](const Explanation::Link& link) { return link.is_repeated; });
   return out;
 }
 

@@ -139,7 +139,7 @@ Texts of_counterfactual(const Explanation& all) {
 Texts of_chain(const Explanation::Chain& chain) {
   Texts out;
   if (!chain.summary.empty()) {
-    out.push_back("Cause: " + chain.summary + (chain.summary.ends_with('.') ? "" : "."));
+    out.push_back("Cause: " + chain.summary + ".");
   } else if (!chain.links.empty()) {
     out.emplace_back("The exact cause is unknown. The events below are related to the failure.");
   }

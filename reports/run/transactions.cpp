@@ -1,8 +1,8 @@
 #include "reports/run/transactions.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "model/records/citations.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
 
@@ -42,15 +42,12 @@ RunTransactions::RunTransactions(const RunRecord& record) : record_(record) {
 }
 
 std::vector<const Operation*> RunTransactions::named_in(std::string_view text) const {
-  constexpr std::string_view kPrefix = "client-";
-  const char* const end = text.data() + text.size();
+  return with_ids(requests_named_in(text));
+}
+
+std::vector<const Operation*> RunTransactions::with_ids(const std::vector<RequestId>& ids) const {
   std::vector<const Operation*> out;
-  for (auto at = text.find(kPrefix); at != text.npos; at = text.find(kPrefix, at + 1)) {
-    RequestId id;
-    const char* const slash =
-        std::from_chars(text.data() + at + kPrefix.size(), end, id.client.value).ptr;
-    if (slash == end || *slash != '/') continue;
-    if (std::from_chars(slash + 1, end, id.n).ec != std::errc()) continue;
+  for (const RequestId id : ids) {
     const auto found = by_id_.find(id);
     if (found != by_id_.end() && std::ranges::count(out, found->second) == 0) {
       out.push_back(found->second);
@@ -60,11 +57,14 @@ std::vector<const Operation*> RunTransactions::named_in(std::string_view text) c
 }
 
 std::vector<const Operation*> RunTransactions::named_by(const Violation& violation) const {
-  std::string text;
-  for (const Diagram::Item& item : violation.diagram.items) text += item.name + '\n';
-  text += violation.says;
-  for (const std::string& line : violation.evidence) text += '\n' + line;
-  return named_in(text);
+  std::vector<RequestId> ids;
+  // In a run, the name of a diagram's item is a request id.
+  for (const Diagram::Item& item : violation.diagram.items) {
+    for (const RequestId id : requests_named_in(item.name)) ids.push_back(id);
+  }
+  const Citations cited = citations_of(violation);
+  ids.insert(ids.end(), cited.requests.begin(), cited.requests.end());
+  return with_ids(ids);
 }
 
 bool RunTransactions::is_of_model(const Violation& violation) const {

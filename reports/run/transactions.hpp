@@ -24,15 +24,17 @@ class RunTransactions {
  public:
   explicit RunTransactions(const RunRecord& record);
 
-  // The transactions whose names, such as `client-1/17`, occur in the text.
+  // The transactions whose names, such as `client-1/17`, occur in the payload of a message.
   [[nodiscard]] std::vector<const Operation*> named_in(std::string_view text) const;
-  // Those in its diagram, sentence and evidence, each once.
+  // Those in its diagram, fields and evidence, each once.
   [[nodiscard]] std::vector<const Operation*> named_by(const Violation& violation) const;
   // Whether the checker of a model reported it. Its key is then not a key of the cluster, and its
   // time is the end of the run.
   [[nodiscard]] bool is_of_model(const Violation& violation) const;
 
  private:
+  [[nodiscard]] std::vector<const Operation*> with_ids(const std::vector<RequestId>& ids) const;
+
   const RunRecord& record_;
   std::map<RequestId, const Operation*> by_id_;
   std::set<std::string> invariants_;  // of the models

@@ -23,6 +23,13 @@ std::string says(const Params& params) {
   return "links carry " + says_value(params, "rate") + " a second" + says_links(params);
 }
 
+std::string describe(const Params& params) {
+  const Size queue = params.get<Size>("queue");
+  return "links carry " + readable_value(params.get<Size>("rate")) + " a second" +
+         says_links(params) +
+         (queue.bytes == 0 ? "" : ", and queue up to " + readable_value(queue));
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "bandwidth",
      .help = "limit the bandwidth of links, so that messages queue",
@@ -44,7 +51,8 @@ std::string says(const Params& params) {
                             {"from", "{ pick: [random, leader] }"}},
                  .out = "from"},
      .example = "timeline:\n"
-                "  - { bandwidth: { rate: 1MiB, to: node-3 }, for: 30s }"});
+                "  - { bandwidth: { rate: 1MiB, to: node-3 }, for: 30s }",
+     .describe = describe});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::bandwidth

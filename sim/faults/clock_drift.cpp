@@ -9,9 +9,10 @@ Injection inject(FaultSite& site) {
   return trouble_clocks(site, {.wall_rate = site.params.get<Rate>("rate")});
 }
 
+template <ValueWriter text>
 std::string says(const Params& params) {
   return "the wall clock of " + says_hosts(params, "target") + " drifts by " +
-         says_value(params, "rate");
+         text(params.all().at("rate"));
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -24,13 +25,14 @@ std::string says(const Params& params) {
      .does = "reading wrong",
      .problem = problem_of_rate,
      .inject = inject,
-     .says = says,
+     .says = says<exact_value>,
      .nemesis = {.every = "8s..25s",
                  .lasts = "1s..8s",
                  .values = {{"target", "random"}, {"rate", "{ pick: [-10%, -1%, +1%, +10%] }"}},
                  .out = "target"},
      .example = "timeline:\n"
-                "  - { clock-drift: { target: node-2, rate: 500ppm }, for: 10m }"});
+                "  - { clock-drift: { target: node-2, rate: 500ppm }, for: 10m }",
+     .describe = says<readable_value>});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::clock_drift

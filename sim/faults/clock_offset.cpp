@@ -14,9 +14,10 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   return ValueProblem("the offset must not be 0; use a value such as -5s or +250ms", "by");
 }
 
+template <ValueWriter text>
 std::string says(const Params& params) {
   return "the wall clock of " + says_hosts(params, "target") + " is off by " +
-         says_value(params, "by");
+         text(params.all().at("by"));
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -29,14 +30,15 @@ std::string says(const Params& params) {
      .does = "reading wrong",
      .problem = problem,
      .inject = inject,
-     .says = says,
+     .says = says<exact_value>,
      .nemesis = {.every = "8s..25s",
                  .lasts = "1s..8s",
                  .values = {{"target", "random"},
                             {"by", "{ pick: [-10s, -1s, -50ms, +50ms, +1s, +10s] }"}},
                  .out = "target"},
      .example = "timeline:\n"
-                "  - { clock-offset: { target: node-2, by: -5s }, for: 1m }"});
+                "  - { clock-offset: { target: node-2, by: -5s }, for: 1m }",
+     .describe = says<readable_value>});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::clock_offset

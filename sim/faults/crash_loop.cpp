@@ -85,6 +85,15 @@ std::string says(const Params& params) {
          to_text(params.get<Duration>("down") + params.get<Duration>("up"));
 }
 
+std::string describe(const Params& params) {
+  const Duration down = params.get<Duration>("down");
+  const bool is_process = crash_scope_of(params) == CrashScope::process;
+  return (is_process ? "the process on " : "") + says_hosts(params, "target") +
+         (is_process ? " crashes" : verb(params, "target", " crashes", " crash")) + " every " +
+         readable_value(down + params.get<Duration>("up")) + ", for " + readable_value(down) +
+         " each time";
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "crash-loop",
      .help = "crash and restart hosts repeatedly",
@@ -109,7 +118,8 @@ std::string says(const Params& params) {
                             {"of", "{ pick: [machine, process] }"}},
                  .out = "target"},
      .example = "timeline:\n"
-                "  - { crash-loop: { target: node-3, up: 5s, down: 2s }, for: 1m }"});
+                "  - { crash-loop: { target: node-3, up: 5s, down: 2s }, for: 1m }",
+     .describe = describe});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::crash_loop

@@ -77,6 +77,8 @@ struct Injection {
   std::string places{};                  // the files and offsets that it has damaged
   // Of an order that the cluster carries out later: the nodes for which it is still open.
   std::function<std::vector<NodeId>()> open_orders{};
+  // The timeline sets this to the nodes that the fault may impair.
+  std::vector<NodeId> nodes{};
 
   // Done in a moment: what it touched is all that it did.
   [[nodiscard]] bool is_momentary() const { return effects.empty() && !did; }
@@ -136,15 +138,20 @@ struct FaultSpec {
   // What is wrong with these parameters in this schedule, and with which; none: nothing.
   std::optional<ValueProblem> (*problem)(const Params& params, const Schedule& schedule) = nullptr;
   Injection (*inject)(FaultSite& site) = nullptr;
-  // `node-3 crashes`: for tables.
+  // `node-3 crashes`. This sentence is part of the digest, so it must never change.
   std::string (*says)(const Params& params) = nullptr;
   // How a nemesis draws it.
   NemesisSpec nemesis{};
   FaultTraits traits{};
   std::string_view example{};  // YAML: the top-level keys of a scenario that uses it
+  // The sentence for reports, which may change. The default is `says` with rounded parameters.
+  std::string (*describe)(const Params& params) = nullptr;
 };
 
 using Faults = Registry<FaultSpec>;
+
+// Returns the sentence that reports show for a fault.
+[[nodiscard]] std::string describe_fault(const FaultSpec& fault, const Params& params);
 
 // All false unless it injects a registered fault.
 [[nodiscard]] FaultTraits traits_of(const action::Inject& inject);
@@ -166,8 +173,12 @@ using Faults = Registry<FaultSpec>;
 [[nodiscard]] std::string says_value(const Params& params, std::string_view name);
 // `99.9%`, without a sign.
 [[nodiscard]] std::string says_percent(Rate rate);
-// The sentence of a fault is part of the digest, so its values are exact. This rounds those that
-// are hard to read, such as `646091us`.
+// These write a value for FaultSpec::says and for FaultSpec::describe. The second rounds a value
+// with more than four significant digits, such as `646091us`, which a nemesis has probably drawn.
+[[nodiscard]] std::string exact_value(const ParamValue& value);
+[[nodiscard]] std::string readable_value(const ParamValue& value);
+using ValueWriter = std::string (*)(const ParamValue& value);
+// Rounds the values in a finished sentence. It remains for older plugins; use readable_value.
 [[nodiscard]] std::string with_readable_values(std::string says, const Params& params);
 // The parameter `of` of a fault that crashes hosts, and its value.
 [[nodiscard]] ParamSpec crash_scope_param();

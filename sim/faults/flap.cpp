@@ -20,9 +20,10 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule& schedu
   return needs_a_share(params, schedule);
 }
 
+template <ValueWriter text>
 std::string says(const Params& params) {
-  return "links are down for " + says_value(params, "share") + " of every " +
-         says_value(params, "period") + says_links(params);
+  return "links are down for " + text(params.all().at("share")) + " of every " +
+         text(params.all().at("period")) + says_links(params);
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -38,7 +39,7 @@ std::string says(const Params& params) {
      .does = "message dropped",
      .problem = problem,
      .inject = inject,
-     .says = says,
+     .says = says<exact_value>,
      .nemesis = {.every = "6s..20s",
                  .lasts = "2s..8s",
                  .values = {{"from", "{ pick: [random, leader] }"},
@@ -47,7 +48,8 @@ std::string says(const Params& params) {
                  .out = "from"},
      .traits = {.ended_by_heal = true},
      .example = "timeline:\n"
-                "  - { flap: { period: 4s, from: node-1, to: node-2 }, for: 1m }"});
+                "  - { flap: { period: 4s, from: node-1, to: node-2 }, for: 1m }",
+     .describe = says<readable_value>});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::flap

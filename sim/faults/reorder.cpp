@@ -9,8 +9,9 @@ Injection inject(FaultSite& site) {
                              .reorder_by = site.params.get<DurationRange>("by")});
 }
 
+template <ValueWriter text>
 std::string says(const Params& params) {
-  return says_value(params, "share") + " of datagrams come " + says_value(params, "by") +
+  return text(params.all().at("share")) + " of datagrams come " + text(params.all().at("by")) +
          " late, out of order" + says_links(params);
 }
 
@@ -26,13 +27,14 @@ std::string says(const Params& params) {
      .does = "message held back",
      .problem = needs_a_share,
      .inject = inject,
-     .says = says,
+     .says = says<exact_value>,
      .nemesis = {.every = "5s..15s",
                  .lasts = "2s..8s",
                  .values = {{"share", "1%..30%"}},
                  .bearable = {{"by", "200ms"}}},
      .example = "timeline:\n"
-                "  - { reorder: { share: 20%, by: 5ms..50ms }, for: 30s }"});
+                "  - { reorder: { share: 20%, by: 5ms..50ms }, for: 30s }",
+     .describe = says<readable_value>});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::reorder

@@ -12,13 +12,15 @@ struct WipeChoice {
   std::string_view name;
   Wipe wipe;
   std::string_view says;
+  std::string_view says_of_many;
 };
 constexpr std::array<WipeChoice, 5> kWipes = {
-    {{"false", Wipe::none, ""},
-     {"true", Wipe::all, "on an empty disk"},
-     {"consensus", Wipe::consensus, "without its identity and log"},
-     {"data", Wipe::data, "without its data"},
-     {"half", Wipe::half, "on half of its files"}}};
+    {{"false", Wipe::none, "", ""},
+     {"true", Wipe::all, "on an empty disk", "on empty disks"},
+     {"consensus", Wipe::consensus, "without its identity and log",
+      "without their identities and logs"},
+     {"data", Wipe::data, "without its data", "without their data"},
+     {"half", Wipe::half, "on half of its files", "on half of their files"}}};
 
 const WipeChoice& wipe_of(const Params& params) {
   for (const WipeChoice& choice : kWipes) {
@@ -51,16 +53,25 @@ Injection inject(FaultSite& site) {
   return out;
 }
 
-std::string says(const Params& params) {
+std::string sentence(const Params& params, std::string_view wiped) {
   std::string what = says_hosts(params, "target") + verb(params, "target", " restarts", " restart");
   const bool if_down = params.get<bool>("if_down");
   if (if_down) what += verb(params, "target", ", if it is down", ", if they are down");
   if (wipe_of(params).wipe == Wipe::none) return what;
-  return what + (if_down ? ", " : " ") + std::string(wipe_of(params).says);
+  return what + (if_down ? ", " : " ") + std::string(wiped);
+}
+
+std::string says(const Params& params) {
+  return sentence(params, wipe_of(params).says);
 }
 
 void refine(const Params& params, FaultTraits& traits) {
   traits.is_outage = !params.has("wipe") || wipe_of(params).wipe != Wipe::half;
+}
+
+std::string describe(const Params& params) {
+  const WipeChoice& wipe = wipe_of(params);
+  return sentence(params, verb(params, "target", wipe.says, wipe.says_of_many));
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -88,7 +99,8 @@ void refine(const Params& params, FaultTraits& traits) {
                      [](const Params& params) { return wipe_of(params).wipe != Wipe::none; }},
      .traits = {.is_outage = true, .starts = true, .refine = refine},
      .example = "timeline:\n"
-                "  - { restart: { target: node-3, wipe: data } }"});
+                "  - { restart: { target: node-3, wipe: data } }",
+     .describe = describe});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::restart

@@ -25,6 +25,18 @@ std::string says(const Params& params) {
          to_text(params.get<Duration>("service")) + " for each event";
 }
 
+std::string describe(const Params& params) {
+  const HostOptions load = load_of(params);
+  std::string out = says_hosts(params, "target");
+  if (load.service != Duration::zero()) {
+    out += verb(params, "target", " takes ", " take ") + readable_value(load.service) +
+           " for each event" + (load.bytes_per_s == 0 ? "" : ", and");
+  }
+  if (load.bytes_per_s == 0) return out;
+  return out + verb(params, "target", " processes ", " process ") +
+         readable_value(Size{load.bytes_per_s}) + " of messages a second";
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "slow-cpu",
      .help = "slow hosts down, so that each message, timer and completion takes time",
@@ -44,7 +56,8 @@ std::string says(const Params& params) {
                             {"service", "100us..5ms"}},
                  .out = "target"},
      .example = "timeline:\n"
-                "  - { slow-cpu: { target: node-2, service: 5ms }, for: 30s }"});
+                "  - { slow-cpu: { target: node-2, service: 5ms }, for: 30s }",
+     .describe = describe});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::slow_cpu

@@ -22,13 +22,14 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   return std::nullopt;
 }
 
+template <ValueWriter text>
 std::string says(const Params& params) {
   std::string out = says_disk(params);
   const auto factor = params.get<std::int64_t>("factor");
   const DurationRange extra = params.get<DurationRange>("extra");
   if (factor != 1) out += " is " + std::to_string(factor) + " times slower";
   if (extra.max == Duration::zero()) return out;
-  return out + (factor != 1 ? ", and" : "") + " takes " + to_text(ParamValue(extra)) + " more";
+  return out + (factor != 1 ? ", and" : "") + " takes " + text(extra) + " more";
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -45,7 +46,7 @@ std::string says(const Params& params) {
      .does = "operation slowed",
      .problem = problem,
      .inject = inject,
-     .says = says,
+     .says = says<exact_value>,
      .nemesis = {.every = "6s..20s",
                  .lasts = "1s..8s",
                  .values = {{"target", "{ pick: [random, leader, minority] }"},
@@ -54,7 +55,8 @@ std::string says(const Params& params) {
                  .bearable = {{"factor", "100"}, {"extra", "200ms"}}},
      .traits = {.delays_io = true},
      .example = "timeline:\n"
-                "  - { slow-disk: { target: node-2, factor: 100 }, for: 30s }"});
+                "  - { slow-disk: { target: node-2, factor: 100 }, for: 30s }",
+     .describe = says<readable_value>});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::slow_disk

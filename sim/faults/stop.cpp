@@ -42,6 +42,11 @@ std::string says(const Params& params) {
   return says_hosts(params, "target") + verb(params, "target", " stops", " stop") + " gracefully";
 }
 
+std::string describe(const Params& params) {
+  const auto& signal = params.get<std::string>("signal");
+  return says(params) + (signal == "TERM" ? "" : ", on SIG" + signal);
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "stop",
      .help = "stop the real programs of nodes gracefully, and wait until they have ended",
@@ -68,7 +73,8 @@ std::string says(const Params& params) {
                 "    read: GET :8080/{key}\n"
                 "    write: PUT :8080/{key} {value}\n"
                 "timeline:\n"
-                "  - { stop: node-2, for: 10s }"});
+                "  - { stop: node-2, for: 10s }",
+     .describe = describe});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::stop

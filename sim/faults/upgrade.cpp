@@ -59,6 +59,11 @@ std::string says(const Params& params) {
          verb(params, "target", "", ", one after the other");
 }
 
+std::string describe(const Params& params) {
+  return says(params) + verb(params, "target", "",
+                             ", " + readable_value(params.get<Duration>("every")) + " apart");
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "upgrade",
      .help = "restart hosts one by one with another software version",
@@ -81,7 +86,8 @@ std::string says(const Params& params) {
                  .out = "target"},
      .traits = {.is_rolling = true},
      .example = "timeline:\n"
-                "  - { upgrade: { version: 2, every: 30s } }"});
+                "  - { upgrade: { version: 2, every: 30s } }",
+     .describe = describe});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::upgrade

@@ -31,6 +31,16 @@ std::string says(const Params& params) {
          says_value(params, "slot") + says_links(params);
 }
 
+std::string describe(const Params& params) {
+  const DurationRange extra = params.get<DurationRange>("extra");
+  const Share loss = params.get<Share>("loss");
+  std::string harm = extra.max == Duration::zero() ? "" : readable_value(extra) + " delay";
+  if (loss.ppm != 0) harm += (harm.empty() ? "" : " and ") + readable_value(loss) + " loss";
+  return "links" + says_links(params) + " have " + (harm.empty() ? "harmless bursts" : harm) +
+         " in " + readable_value(params.get<Share>("share")) + " of slots of " +
+         readable_value(params.get<Duration>("slot"));
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "weather",
      .help = "add bursts of delay and loss to each link",
@@ -52,7 +62,8 @@ std::string says(const Params& params) {
                  .values = {{"share", "10%..40%"}, {"slot", "500ms..3s"}},
                  .bearable = {{"extra", "200ms"}, {"loss", "30%"}}},
      .example = "timeline:\n"
-                "  - { weather: { share: 20%, loss: 10% }, for: 2m }"});
+                "  - { weather: { share: 20%, loss: 10% }, for: 2m }",
+     .describe = describe});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::weather

@@ -40,7 +40,7 @@ Violation* Findings::add(const Op& op, const std::string& code, std::string_view
   sort_by(others, &Op::call);
   for (auto each = others.begin(); each != others.end(); ++each) {
     if (std::find(others.begin(), each, *each) != each) continue;
-    out.evidence.push_back(history_.evidence_of(**each));
+    history_.add_evidence(out, **each);
   }
   return &out;
 }

@@ -61,6 +61,26 @@ std::string History::evidence_of(const Op& op) const {
   return out + ": " + to_text(op) + " (" + std::string(to_name(op.outcome)) + ")";
 }
 
+void History::add_evidence(Violation& violation, const Op& op) const {
+  violation.evidence_items.push_back(
+      {.kind = EvidenceItem::Kind::operation, .line = violation.evidence.size(), .at = op.called});
+  violation.evidence.push_back(evidence_of(op));
+  cite(violation, op);
+}
+
+void History::cite(Violation& violation, const Op& op) const {
+  if (place != Place::request) return;
+  EvidenceItem& item = violation.evidence_items.back();
+  item.requests.push_back({ClientId(op.process), op.call_line});
+  if (!op.node.is_none()) item.peers.push_back(op.node);
+}
+
+void add_note(Violation& violation, std::string text) {
+  violation.evidence_items.push_back(
+      {.kind = EvidenceItem::Kind::note, .line = violation.evidence.size(), .quote = text});
+  violation.evidence.push_back(std::move(text));
+}
+
 std::string to_text(const MicroOp& micro_op, Outcome outcome) {
   std::string out = micro_op.function;
   if (!micro_op.key.is_nil()) out += ' ' + to_brief(micro_op.key);

@@ -78,6 +78,11 @@ struct History {
   [[nodiscard]] std::string name_of(const Op& op) const;
   // A line of evidence: `lines 7-9, process 3: append 1 5, read 2 -> [1 2] (ok)`.
   [[nodiscard]] std::string evidence_of(const Op& op) const;
+  // Adds that line to the violation, together with its EvidenceItem.
+  void add_evidence(Violation& violation, const Op& op) const;
+  // Records that the last line of the evidence concerns `op`. That line must have an item. Only the
+  // operations of a run have request ids.
+  void cite(Violation& violation, const Op& op) const;
 };
 
 // `1.250s`, with 3 to 9 decimal places.
@@ -89,5 +94,7 @@ struct History {
 
 // A violation that became certain when `op` completed. The caller adds the key and the evidence.
 [[nodiscard]] Violation violation_at(const Op& op, std::string code, std::string says);
+// Adds a line of evidence that is not an operation.
+void add_note(Violation& violation, std::string text);
 
 }  // namespace rejoin::sim::history

@@ -1,9 +1,12 @@
 #include "sim/invariants/evidence.hpp"
 
 #include <algorithm>
+#include <numeric>
 
+#include "model/check.hpp"
 #include "model/text/excerpt.hpp"
 #include "model/text/listing.hpp"
+#include "model/value_name.hpp"
 #include "sim/history/history.hpp"
 
 namespace rejoin::sim {
@@ -58,15 +61,49 @@ std::string quoted(const Value& value) {
 }
 
 Evidence& Evidence::add(MonotonicTime at, std::string_view who, std::string_view what) {
-  lines_.emplace_back(at, std::string(who) + ": " + std::string(what));
+  return add_item({.kind = EvidenceItem::Kind::text, .at = at, .node = node_from_name(who)}, who,
+                  what);
+}
+
+Evidence& Evidence::add_event(MonotonicTime at, NodeId node, std::string_view what) {
+  return add_item({.at = at, .node = node}, to_name(node), what);
+}
+
+Evidence& Evidence::add_event(MonotonicTime at, ClientId client, std::string_view what) {
+  return add_item({.kind = EvidenceItem::Kind::operation, .at = at}, to_name(client), what);
+}
+
+Evidence& Evidence::add_event(MonotonicTime at, std::string_view who, std::string_view what) {
+  return add_item({.at = at}, who, what);
+}
+
+Evidence& Evidence::add_item(EvidenceItem item, std::string_view who, std::string_view what) {
+  std::string text;
+  text.reserve(who.size() + 2 + what.size());
+  text.append(who).append(": ").append(what);
+  lines_.emplace_back(std::move(item), std::move(text));
+  return *this;
+}
+
+Evidence& Evidence::add_summary(MonotonicTime at, NodeId node) {
+  lines_.emplace_back(EvidenceItem{.kind = EvidenceItem::Kind::summary, .at = at, .node = node},
+                      "");
   return *this;
 }
 
 Evidence& Evidence::add(const Operation& operation) {
   const std::string who = to_name(operation.id.client);
-  add(operation.invoked, who, request_text(operation));
-  if (operation.returned) add(*operation.returned, who, result_text(operation));
-  return *this;
+  const auto add_line = [&](MonotonicTime at, NodeId server, const std::string& what) {
+    EvidenceItem item{.kind = EvidenceItem::Kind::operation, .at = at, .requests = {operation.id}};
+    if (!server.is_none()) item.peers.push_back(server);
+    add_item(std::move(item), who, what);
+  };
+  add_line(operation.invoked, operation.via, request_text(operation));
+  if (!operation.returned) return *this;
+  add_line(*operation.returned, server_of(operation), result_text(operation));
+  if (operation.result != ResultKind::value) return *this;
+  const std::optional<RequestId> writer = writer_of(operation.value);
+  return writer ? citing({*writer}) : *this;
 }
 
 Evidence& Evidence::add_observed(const Operation& read, const World& world) {
@@ -77,16 +114,48 @@ Evidence& Evidence::add_observed(const Operation& read, const World& world) {
 }
 
 Evidence& Evidence::add_held(MonotonicTime at, NodeId node, const Key& key, const World& world) {
-  return add(at, to_name(node),
-             "stores " + held_text(world.stored(node, key), world) + " for " + key);
+  const ShadowRecord* const held = world.stored(node, key);
+  return add_event(at, node, "stores " + held_text(held, world) + " for " + key).citing_held(held);
 }
 
-std::vector<std::string> Evidence::lines(int time_digits) const {
-  auto sorted = lines_;
-  std::ranges::stable_sort(sorted, [](const auto& a, const auto& b) { return a.first < b.first; });
-  std::vector<std::string> out;
-  for (const auto& [at, line] : sorted)
-    out.push_back(history::seconds_text(at, time_digits) + " " + line);
+Evidence& Evidence::citing(const std::vector<RequestId>& requests) {
+  CHECK_THAT(!lines_.empty());
+  std::vector<RequestId>& all = lines_.back().first.requests;
+  all.insert(all.end(), requests.begin(), requests.end());
+  return *this;
+}
+
+Evidence& Evidence::citing_held(const ShadowRecord* record) {
+  return record == nullptr ? *this : citing(record->origins());
+}
+
+Evidence& Evidence::with_peers(const std::vector<NodeId>& nodes) {
+  CHECK_THAT(!lines_.empty());
+  std::vector<NodeId>& all = lines_.back().first.peers;
+  all.insert(all.end(), nodes.begin(), nodes.end());
+  return *this;
+}
+
+Evidence& Evidence::in_group(GroupId group) {
+  for (auto& [item, text] : lines_) item.group = group;
+  return *this;
+}
+
+EvidenceLines Evidence::lines(int time_digits) const {
+  std::vector<std::size_t> order(lines_.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::stable_sort(order, {}, [this](std::size_t i) { return lines_[i].first.at; });
+  EvidenceLines out;
+  out.reserve(order.size());
+  out.items.reserve(order.size());
+  for (const std::size_t i : order) {
+    const std::string& text = lines_[i].second;
+    EvidenceItem& item = out.items.emplace_back(lines_[i].first);
+    if (item.kind == EvidenceItem::Kind::summary) continue;
+    if (item.kind != EvidenceItem::Kind::operation) item.quote = text;
+    item.line = out.size();
+    out.push_back(history::seconds_text(item.at, time_digits) + " " + text);
+  }
   return out;
 }
 

@@ -3,6 +3,7 @@
 // Invariants:
 // 1. Lines are ordered by time, those of one instant in the order in which they were added.
 // 2. Each line is `TIME WHO: WHAT`, with the time in seconds of the run.
+// 3. Each line has an EvidenceItem, from which the search for a cause starts.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +27,16 @@ using rejoin::kUnstatedConsistency;
 
 class Evidence {
  public:
+  // Adds a line without data, so its text is searched for the names of requests and nodes.
   Evidence& add(MonotonicTime at, std::string_view who, std::string_view what);
+  // These add a line whose text is only printed. Follow them with `citing` if it names a request.
+  Evidence& add_event(MonotonicTime at, NodeId node, std::string_view what);
+  Evidence& add_event(MonotonicTime at, ClientId client, std::string_view what);
+  Evidence& add_event(MonotonicTime at, std::string_view who, std::string_view what);
+  // Adds any kind of item. This sets its `line` and `quote`.
+  Evidence& add_item(EvidenceItem item, std::string_view who, std::string_view what);
+  // Adds an item without a line, which stands for Finding::says.
+  Evidence& add_summary(MonotonicTime at, NodeId node);
   // Its invocation and, unless it is open, its end. Of a write that the world knows better.
   Evidence& add(const Operation& operation);
   // Each known write that the answer to `read` shows.
@@ -34,10 +44,17 @@ class Evidence {
   // What the node's store held for the key at that time.
   Evidence& add_held(MonotonicTime at, NodeId node, const Key& key, const World& world);
 
-  [[nodiscard]] std::vector<std::string> lines(int time_digits = 3) const;
+  // These extend the item that was added last, which must exist.
+  Evidence& citing(const std::vector<RequestId>& requests);
+  Evidence& citing_held(const ShadowRecord* record);
+  Evidence& with_peers(const std::vector<NodeId>& nodes);
+  // Sets the Raft group of all items so far.
+  Evidence& in_group(GroupId group);
+
+  [[nodiscard]] EvidenceLines lines(int time_digits = 3) const;
 
  private:
-  std::vector<std::pair<MonotonicTime, std::string>> lines_;
+  std::vector<std::pair<EvidenceItem, std::string>> lines_;
 };
 
 // Builds Finding::fields. Names are in snake case, and stable like any other JSON key.

@@ -127,9 +127,12 @@ void ViewsSettle::report_once(const Disagreement& wrong, MonotonicTime at, std::
   if (!violations().empty()) return;
   const HealthViews::Entry entry = views_.entry_of(wrong.observer, wrong.member);
   Evidence evidence;
-  evidence.add(deadline() - within_, "the cluster", "has its last step, start, crash or agreement")
-      .add(entry.since, to_name(wrong.observer),
-           "considers " + to_name(wrong.member.node) + " " + std::string(to_name(entry.health)));
+  evidence
+      .add_event(deadline() - within_, "the cluster",
+                 "has its last step, start, crash or agreement")
+      .add_event(
+          entry.since, wrong.observer,
+          "considers " + to_name(wrong.member.node) + " " + std::string(to_name(entry.health)));
   report(at, event,
          {.node = wrong.observer,
           .says = to_text(within_) + " after the last fault, " + to_name(wrong.observer) + " " +

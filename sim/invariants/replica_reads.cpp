@@ -16,10 +16,12 @@ void add_answers(const CopyReads& reads, const World& world, Evidence& evidence)
     const Operation& read = each.read;
     const std::string answer = is_answered_read(read) ? returned_text(read, world) : each.why;
     if (each.disowns) {
-      evidence.add(read.invoked, to_name(read.via), "does not own " + read.key);
+      evidence.add_event(read.invoked, read.via, "does not own " + read.key);
     } else if (!answer.empty()) {
-      evidence.add(read.invoked, to_name(read.via),
-                   "answers a direct read of " + read.key + " with " + answer);
+      evidence
+          .add_event(read.invoked, read.via,
+                     "answers a direct read of " + read.key + " with " + answer)
+          .citing(read.observed);
     }
   }
 }
@@ -75,12 +77,14 @@ struct Differences {
     const std::vector<const Operation*>& wrong = by_code.at(code);
     const Operation& read = *wrong.front();
     Evidence evidence;
+    evidence.add_summary(read.invoked, read.via).citing(read.observed);
     std::string example = "it returns " + returned_text(read, world) + " for " + read.key;
     const Operation* last = write_missed_by(read, world);
     if (last == nullptr) {
       const Operation& best =
           *state_of_key(read.key, all.by_key.at(read.key), all.census, world).best;
       example += ", where " + to_name(best.via) + " returns " + returned_text(best, world);
+      evidence.citing(best.observed).with_peers({best.via});
       last = &world.history_of(read.key)->writes.back();
     }
     example += ", after the " + version_text(last->id, world) +

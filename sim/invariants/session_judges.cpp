@@ -29,9 +29,12 @@ void SessionReads::judge(const FactEvent& event, const Operation& read, const Wo
   Evidence evidence;
   evidence.add_observed(read, world).add(*world.find_write(missed->version));
   if (missed->by != missed->version) {
-    evidence.add(missed->at, who,
-                 "receives " + seen_text({missed->version}, world) + " for " + read.key + " (" +
-                     to_name(missed->by) + ") from " + to_name(missed->server));
+    evidence
+        .add_event(missed->at, read.id.client,
+                   "receives " + seen_text({missed->version}, world) + " for " + read.key + " (" +
+                       to_name(missed->by) + ") from " + to_name(missed->server))
+        .citing({missed->version, missed->by})
+        .with_peers({missed->server});
   }
   evidence.add(read);
   std::string says = read_text(read) + " by " + who + " returned ";
@@ -97,8 +100,9 @@ void SessionOrder::judge_store(const FactEvent& event, const fact::RecordWritten
   Evidence evidence;
   evidence.add(*world.find_write(earlier))
       .add(*world.find_write(later))
-      .add(event.at, to_name(node),
-           cause + " of " + written.key + " " + what + seen_text({later}, world));
+      .add_event(event.at, node,
+                 cause + " of " + written.key + " " + what + seen_text({later}, world))
+      .citing({earlier, later});
   report(
       event,
       {.node = node,

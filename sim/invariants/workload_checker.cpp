@@ -61,7 +61,7 @@ Violation malformed_answer(const history::History& history, const history::Misfi
   const history::Op& op = history.operations[misfit.operation];
   Violation out = history::violation_at(
       op, "malformed-answer", history.name_of(op) + " got a malformed answer: " + misfit.what);
-  out.evidence = {history.evidence_of(op)};
+  history.add_evidence(out, op);
   return out;
 }
 

@@ -17,7 +17,8 @@ struct Errand {
   bool is_over = false;
   std::string failure{};  // `exit status 1`; empty: it succeeded
   std::string output{};
-  std::string pattern{};  // for its output; the machine fills in the placeholders
+  std::string pattern{};    // for its output; the machine fills in the placeholders
+  bool has_exited = false;  // The command ended by itself, with an exit status.
 
   // The end of the output, for messages.
   [[nodiscard]] std::string last_lines() const {

@@ -1,18 +1,21 @@
 // The chain from cause to violation. The causal past of a violation is nearly the whole run, since
 // heartbeats connect everything. So this starts from what the invariant names (operations, keys,
 // nodes, terms, entries), gathers what touched those, and keeps the links that matter most.
-// It only selects events; every statement about a cause comes from causes.cpp.
+// It only selects events; every statement about a cause comes from sim/run/causes.
 #include <algorithm>
 #include <deque>
 #include <map>
 #include <set>
 #include <tuple>
 
+#include "model/records/citations.hpp"
+#include "model/unmet.hpp"
+#include "reports/cause/text.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/cited.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
-#include "sim/run/causes/why.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -28,13 +31,9 @@ enum class Rank : std::uint8_t { essential, data, context, detail };
 // Of links in one event.
 enum class Place : std::uint8_t { fault, fact, message, remark };
 
-// A violation about many keys says the same of each: the first stands for all.
-std::vector<std::string> evidence_of(const RunRecord& record, const std::string& name) {
-  const auto violation = std::ranges::find(record.violations, name, &Violation::invariant);
-  if (violation == record.violations.end()) return {};
-  std::vector<std::string> out = violation->evidence;
-  if (name == "replicas-converge" && !out.empty()) out.resize(1);
-  return out;
+template <class T>
+bool is_among(const std::vector<T>& all, const T& one) {
+  return std::ranges::find(all, one) != all.end();
 }
 
 // A long list of faults would crowd out the rest; the table of faults has them all.
@@ -69,15 +68,22 @@ std::optional<GroupId> log_group_of(const Fact& fact) {
 
 class ChainMaker {
  public:
-  ChainMaker(const Recording& run, const Explanation::Failure& failure, const Labels& causes)
+  ChainMaker(const Recording& run, const Explanation::Failure& failure, const Labels& causes,
+             const FailureCause& cause)
       : run_(run),
         all_(run.pictured),
         facts_(run.log->facts()),
         failure_(failure),
         causes_(causes),
         operations_(operations_in(run.record, failure)),
-        named_(failure.says) {
-    for (const std::string& line : evidence_of(run.record, failure.name)) named_ += "\n" + line;
+        cause_(cause),
+        violation_(run.violation(failure.name)) {
+    if (violation_ != nullptr) {
+      nodes_ = cited_nodes(*violation_);
+      group_ = cited_group(*violation_);
+      terms_ = cited_terms(*violation_);
+      entries_ = cited_entries(*violation_);
+    }
     for (const Operation* operation : operations_) {
       ids_.insert(operation->id);
       if (!run.log->copies(operation->key).empty())
@@ -85,27 +91,24 @@ class ChainMaker {
     }
   }
 
-  Explanation::Chain make(const std::vector<Labels>& minimal_sets) {
+  Explanation::Chain make() {
     add_faults();
     add_evidence();
     for (const Operation* operation : operations_) {
       add_messages(*operation);
       if (!run_.record.shows_keys) add_missing_sync(*operation);
     }
-    const ReadDiagnosis diagnosis =
-        why::diagnose({run_.schedule, run_.record, run_.log.get(), run_.provenance.get(),
-                       minimal_sets, &told, told_event(run_, failure_.event)},
-                      failure_, operations_in(run_.record, failure_, SIZE_MAX));
-    for (const ReadDiagnosis::Cause& cause : diagnosis.causes)
-      remark(Rank::essential, cause.at, "lost", cause.says);
+    for (const reports::WriteLoss& loss : losses_)
+      remark(Rank::essential, loss.at, "lost", loss.text);
     add_facts();
     if (operations_.empty()) {
+      add_suspicions();
       add_lost_messages();
       const bool is_beyond = failure_.event > run_.events.size();  // It killed the process.
       if (is_beyond || failure_.event < run_.record.events)
         add_way_to(failure_.event - (is_beyond ? 1 : 0));
     }
-    return finish(diagnosis.summary);
+    return finish();
   }
 
  private:
@@ -127,7 +130,7 @@ class ChainMaker {
   void add(Rank rank, const RunEvents::Message& message) {
     add(rank, Place::message,
         {message.sent, message.send_event, message.arrived ? "message" : "lost",
-         told(all_, message)});
+         told(all_, message), is_in_losses(message)});
   }
   // After everything else of that instant.
   void remark(Rank rank, MonotonicTime at, const char* kind, std::string says) {
@@ -136,51 +139,115 @@ class ChainMaker {
         {at, static_cast<std::uint64_t>(next - run_.events.begin()), kind, std::move(says)});
   }
 
+  // RunEvents lists the nodes first, and then the clients. A twin has no address here.
+  [[nodiscard]] Address address_of(std::uint32_t host) const {
+    if (host < all_.nodes) return Address(host + 1);
+    const std::uint32_t client = host - all_.nodes + 1;
+    return client <= all_.clients ? client_address(ClientId(client)) : Address();
+  }
+  [[nodiscard]] bool is_in_losses(const RunEvents::Message& message) const {
+    return !message.arrived && std::ranges::any_of(losses_, [&](const reports::WriteLoss& loss) {
+      return loss.at == message.sent && is_among(loss.senders, address_of(message.from)) &&
+             is_among(loss.receivers, address_of(message.to));
+    });
+  }
+  [[nodiscard]] static bool is_by(const Recording::Noted& noted, NodeId node) {
+    return !node.is_none() && noted.node == node && !noted.is_twin;
+  }
+  [[nodiscard]] bool is_by_cited_node(const Recording::Noted& noted) const {
+    return !noted.is_twin && is_among(nodes_, noted.node);
+  }
+
   void add_faults() {
     // Messages in the chain may suffer from faults that the failure does not need.
     Labels others;
     for (const FaultRecord& fault : run_.record.faults) {
       if (fault.did != 0 && !has(causes_, fault.label)) others.push_back(fault.label);
     }
-    others = latest_faults(run_, others, failure_.at);
+    others = latest_faults(run_, others, cause_.symptom.at);
     for (const auto& [label, step] : run_.summary.fired) {
       if (!has(causes_, label) && !has(others, label)) continue;
       add(has(others, label) ? Rank::context : Rank::essential, Place::fault,
           {step.at, step.event, "fault", "step " + label + ": " + step.what});
       if (has(others, label)) continue;
       since_ = std::min(since_, step.at);
-      named_ += "\n" + step.what;
+    }
+    for (const Recording::Noted& noted : facts_) {
+      const auto* const fault = std::get_if<fact::FaultInjected>(&noted.fact);
+      if (fault == nullptr || !has(causes_, fault->label)) continue;
+      const std::vector<NodeId>& targets = all_.nodes == 1 ? fault->nodes : fault->singled_out;
+      nodes_.insert(nodes_.end(), targets.begin(), targets.end());
     }
     if (since_ == kForever)
       since_ = operations_.empty() ? MonotonicTime{} : operations_.front()->invoked;
   }
 
-  // A line is `43.795s node-3: does something`. Its event is that of the host's fact at that time.
+  // It goes from the last line to the first, as all links are gathered; see finish().
   void add_evidence() {
-    std::vector<std::string> lines = evidence_of(run_.record, failure_.name);
-    std::erase_if(lines,
-                  [](const std::string& line) { return line.find(" client-") == line.find(' '); });
-    if (lines.size() > kEvidenceMax) lines.erase(lines.begin(), lines.end() - kEvidenceMax);
-    std::ranges::reverse(lines);  // as all links are gathered; see finish()
-    for (const std::string& line : lines) {
-      const std::string time = line.substr(0, line.find(' '));
-      const auto parsed = parse_duration(time);
-      const std::size_t colon = line.find(": ");
-      if (!parsed || colon == std::string::npos) {
-        remark(Rank::essential, failure_.at, "evidence", line);
+    if (violation_ == nullptr) return;
+    std::size_t shown = 0;
+    for (std::size_t line = cited_lines(*violation_); line-- > 0 && shown < kEvidenceMax;) {
+      const EvidenceItem* const item = item_of_line(*violation_, line);
+      if (item != nullptr && item->kind == EvidenceItem::Kind::operation) continue;
+      ++shown;
+      if (item == nullptr || item->kind == EvidenceItem::Kind::note) {
+        remark(Rank::essential, failure_.at, "evidence", violation_->evidence[line]);
         continue;
       }
-      const std::string who = line.substr(time.size() + 1, colon - time.size() - 1);
-      const std::string says = line.substr(time.size() + 1);
-      MonotonicTime at =
-          time == to_seconds_text(failure_.at) ? failure_.at : MonotonicTime(*parsed);
       for (const Recording::Noted& noted : facts_) {
-        if (noted.who != who || noted.at < at || noted.at >= MonotonicTime(*parsed + 1ms)) continue;
-        at = noted.at;
-        if (operations_.empty()) add_way_to(noted.event);
+        if (operations_.empty() && noted.at == item->at && is_by(noted, item->node))
+          add_way_to(noted.event);
       }
-      remark(Rank::essential, at, "evidence", says);
+      remark(Rank::essential, item->at, "evidence", item->quote);
     }
+  }
+
+  // Returns the last removal of the member that the violation is about, or else the last removal
+  // after the causes began. Returns null if there is none.
+  [[nodiscard]] const Recording::Noted* eviction() const {
+    NodeId member;
+    if (violation_ != nullptr && violation_->fields.contains("member"))
+      member = node_from_name(violation_->fields.at("member"));
+    const Recording::Noted* out = nullptr;
+    for (const Recording::Noted& noted : facts_) {
+      const auto* const removed = std::get_if<fact::MemberRemoved>(&noted.fact);
+      if (removed == nullptr || !removed->on_leader || noted.at > failure_.at) continue;
+      if (member.is_none() ? noted.at >= since_ : removed->node == member) out = &noted;
+    }
+    return out;
+  }
+
+  void add_suspicions() {
+    const Recording::Noted* const removal = eviction();
+    if (removal == nullptr) return;
+    const auto& removed = std::get<fact::MemberRemoved>(removal->fact);
+    // Gossip spreads a verdict with its version, so the first node that has it is the accuser.
+    std::map<std::pair<std::uint64_t, fact::Health>, const Recording::Noted*> accusations;
+    const Recording::Noted* suspicion = nullptr;
+    const Recording::Noted* verdict = nullptr;
+    for (const Recording::Noted& noted : facts_) {
+      if (&noted == removal) break;
+      const auto* const changed = std::get_if<fact::HealthChanged>(&noted.fact);
+      if (changed != nullptr && changed->target == removed.node &&
+          changed->incarnation == removed.incarnation) {
+        accusations.try_emplace({changed->version, changed->health}, &noted);
+        if (changed->health != fact::Health::down || noted.node != removal->node) continue;
+        const auto first = accusations.find({changed->version, fact::Health::suspect});
+        suspicion = first == accusations.end() ? nullptr : first->second;
+        verdict = accusations.at({changed->version, fact::Health::down});
+      }
+      const auto* const checked = std::get_if<fact::HealthChecked>(&noted.fact);
+      if (checked == nullptr || checked->target != removed.node || noted.node != removal->node)
+        continue;
+      if (!checked->healthy && checked->failures == 1) {
+        suspicion = &noted;
+        verdict = nullptr;
+      }
+      if (checked->is_down && verdict == nullptr) verdict = &noted;
+    }
+    if (verdict == nullptr) return;  // An operator removed the node.
+    add(Rank::data, "evidence", *verdict);
+    if (suspicion != nullptr) add(Rank::data, "evidence", *suspicion);
   }
 
   // The message that set this event off, the one that set its sending off, and so on.
@@ -209,14 +276,14 @@ class ChainMaker {
   // not compress or encrypt them. Of messages that are sent again, the first of each fate counts.
   void add_messages(const Operation& operation) {
     const std::string name = to_name(operation.id);
-    const std::string client = to_name(operation.id.client);
+    const Address client = client_address(operation.id.client);
     std::set<std::tuple<std::uint32_t, std::uint32_t, std::uint32_t, bool>> ways;
     std::size_t shown = 0;
     for (const RunEvents::Message& message : all_.messages) {
       if (message.sent < operation.invoked || !mentions(all_.strings[message.text], name)) continue;
       // The client's own lines say that it was answered; other reads of the value are no cause.
-      if (all_.hosts[message.to].starts_with("client-") &&
-          (message.arrived || all_.hosts[message.to] != client))
+      if (is_client(address_of(message.to)) &&
+          (message.arrived || address_of(message.to) != client))
         continue;
       if (!ways.emplace(message.from, message.to, message.kind, message.arrived.has_value()).second)
         continue;
@@ -228,7 +295,7 @@ class ChainMaker {
       if (!message.arrived) {
         add(Rank::data, message);
       } else if (!is_receipt && !is_settled && ++shown <= kMessagesAnOperation) {
-        add(all_.hosts[message.from] == client ? Rank::detail : Rank::context, message);
+        add(address_of(message.from) == client ? Rank::detail : Rank::context, message);
       }
     }
   }
@@ -238,7 +305,7 @@ class ChainMaker {
     if (!changes_key(write.kind) || !write.returned) return;
     const std::string node = to_name(write.served_by);
     for (const Recording::Noted& noted : facts_) {
-      if (noted.who != node || noted.at < write.invoked) continue;
+      if (!is_by(noted, write.served_by) || noted.at < write.invoked) continue;
       if (is_any<fact::SyncCompleted>(noted.fact)) return add(Rank::detail, "write", noted);
       if (!is_any<fact::ProcessCrashed>(noted.fact) || noted.at < *write.returned) continue;
       return remark(Rank::essential, noted.at, "lost",
@@ -251,9 +318,10 @@ class ChainMaker {
   void add_lost_messages() {
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<const RunEvents::Message*>> lost;
     for (const RunEvents::Message& message : all_.messages) {
-      const bool is_lost = !message.arrived && !all_.fates[message.fate].starts_with("under way");
+      const bool is_lost = !message.arrived && message.fate != RunEvents::kFateUnderWay;
       if (is_lost && message.sent >= since_ && message.sent <= failure_.at &&
-          message.from < all_.nodes && mentions(named_, all_.hosts[message.to])) {
+          message.from < all_.nodes && message.to < all_.nodes &&
+          is_among(nodes_, NodeId(message.to + 1))) {
         lost[{message.from, message.to}].push_back(&message);
       }
     }
@@ -268,22 +336,17 @@ class ChainMaker {
 
   [[nodiscard]] bool is_named_in_raft(const Recording::Noted& noted) const {
     const Fact& fact = noted.fact;
-    const auto entry = [this](LogIndex index) {
-      const std::string number = std::to_string(index.value);
-      return mentions(named_, "entry " + number) || mentions(named_, "index " + number);
-    };
+    if (!group_) return false;
     if (const auto* vote = std::get_if<fact::VoteGranted>(&fact))
-      return noted.at >= since_ &&
-             mentions(failure_.says, "term " + std::to_string(vote->term.value));
+      return noted.at >= since_ && vote->group == group_ && is_among(terms_, vote->term);
     if (const auto* appended = std::get_if<fact::EntryAppended>(&fact))
-      return entry(appended->index);
-    return failure_.name.starts_with("raft-") && noted.at >= since_ &&
-           is_any<fact::LogTruncated, fact::SnapshotInstalled>(fact);
+      return appended->group == group_ && is_among(entries_, appended->index);
+    return noted.at >= since_ && log_group_of(fact) == group_;
   }
 
   // A step such as `crash-at` only sets a trap, so its line does not say when the crash came.
   [[nodiscard]] bool is_delayed_crash(const Recording::Noted& crash) const {
-    return crash.at >= since_ && mentions(named_, crash.who) &&
+    return crash.at >= since_ && crash.at <= cause_.symptom.at && is_by_cited_node(crash) &&
            std::ranges::none_of(run_.record.faults, [&](const FaultRecord& fault) {
              return fired_at(fault.label) == crash.at;
            });
@@ -321,7 +384,7 @@ class ChainMaker {
         if (!ids_.contains(*origin)) continue;
         const std::string again = is_shown_again(*each) ? " again" : "";
         if (!said.emplace(to_name(*origin), told(*each) + again).second) continue;
-        const bool of_client = each->who.starts_with("client-");
+        const bool of_client = each->node.is_none();
         add(of_client ? Rank::essential : Rank::data, of_client ? "client" : "write", *each, again);
       } else if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
         if (has(causes_, ended->label) && !was_healed(*ended, each->at))
@@ -345,7 +408,7 @@ class ChainMaker {
                  std::set<std::pair<std::string, std::string>>& said) {
     using namespace fact;
     const Fact& what = noted.fact;
-    const auto is_latest = [&] { return said.emplace(noted.who, name_of(what)).second; };
+    const auto is_latest = [&] { return said.emplace(to_name(noted.node), name_of(what)).second; };
     if (const auto partition = std::visit(kPartitionOf, what)) {
       const auto key = partitions_.find(*partition);
       if (key == partitions_.end()) return;
@@ -355,7 +418,7 @@ class ChainMaker {
         return;
       }
       if (is_any<BecamePrimary>(what)) return add(Rank::data, "state", noted);
-      if (!mentions(named_, noted.who) || !is_latest()) return;
+      if (!is_by_cited_node(noted) || !is_latest()) return;
       add(Rank::context, "state", noted,
           is_any<GateOpened>(what) ? ", the partition of " + key->second : "");
     } else if (is_any<BecameLeader, LostLeadership, LeadingShown>(what)) {
@@ -369,7 +432,7 @@ class ChainMaker {
       if (std::ranges::any_of(partitions_, is_its)) add(Rank::data, "state", noted);
     } else if (is_any<MemberAdded, MemberRemoved>(what)) {
       add(Rank::context, "state", noted);
-    } else if (!mentions(named_, noted.who)) {
+    } else if (!is_by_cited_node(noted)) {
       return;
     } else if (is_any<ProcessHalted, ProgramFailed, DiskWiped, DiskRestored, ClusterFounded,
                       StorageCorrupt>(what)) {
@@ -381,8 +444,8 @@ class ChainMaker {
     }
   }
 
-  Explanation::Chain finish(const std::string& summary) {
-    Explanation::Chain out{.summary = summary};
+  Explanation::Chain finish() {
+    Explanation::Chain out{.summary = reports::cause_text(cause_), .cause = cause_};
     std::ranges::reverse(found_);  // Facts were gathered backwards.
     std::ranges::stable_sort(
         found_, {}, [](const Candidate& each) { return std::pair(each.rank, ~each.link.event); });
@@ -403,7 +466,13 @@ class ChainMaker {
   const Explanation::Failure& failure_;
   const Labels& causes_;
   const std::vector<const Operation*> operations_;
-  std::string named_;  // all that the violation and its causes say
+  const FailureCause& cause_;
+  const Violation* violation_;  // It is null if the failure is not a violation.
+  const std::vector<reports::WriteLoss> losses_ = reports::write_losses(cause_);
+  std::vector<NodeId> nodes_;  // The violation cites them, or its causes single them out.
+  std::optional<GroupId> group_;
+  std::vector<Term> terms_;
+  std::vector<LogIndex> entries_;
   std::set<RequestId> ids_;
   std::map<PartitionId, Key> partitions_;
   MonotonicTime since_ = kForever;  // the first cause
@@ -415,18 +484,23 @@ class ChainMaker {
 
 std::vector<const Operation*> operations_in(const RunRecord& record,
                                             const Explanation::Failure& failure, std::size_t most) {
-  std::string evidence;
-  for (const std::string& line : evidence_of(record, failure.name)) evidence += line + "\n";
-  std::vector<const Operation*> out;
-  const auto is_in_headline = [&](const Operation* each) {
-    return mentions(failure.says, to_name(each->id));
-  };
-  for (const Operation& each : record.history) {
-    const bool is_of_step =
-        failure.name == "expect-" + each.label && mentions(failure.says, each.key);
-    if (is_of_step || is_in_headline(&each) || mentions(evidence, to_name(each.id)))
-      out.push_back(&each);
+  std::vector<RequestId> cited;
+  std::vector<RequestId> headline;
+  const auto violation = std::ranges::find(record.violations, failure.name, &Violation::invariant);
+  if (violation != record.violations.end()) {
+    cited = cited_requests(*violation);
+    headline = citations_of(*violation, 0).requests;
   }
+  const auto step = std::ranges::find_if(record.diagnoses, [&](const Diagnosis& each) {
+    return each.code == unmet::kStepResult.code && failure.name == "expect-" + each.field("cause");
+  });
+  std::vector<const Operation*> out;
+  for (const Operation& each : record.history) {
+    const bool is_of_step = step != record.diagnoses.end() && each.label == step->field("cause") &&
+                            each.key == step->field("key");
+    if (is_of_step || is_among(cited, each.id)) out.push_back(&each);
+  }
+  const auto is_in_headline = [&](const Operation* each) { return is_among(headline, each->id); };
   while (out.size() > most) {
     const auto lesser = std::find_if_not(out.begin(), out.end() - 1, is_in_headline);
     out.erase(lesser == out.end() - 1 ? out.begin() : lesser);
@@ -436,8 +510,9 @@ std::vector<const Operation*> operations_in(const RunRecord& record,
 
 Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& failure,
                             const Labels& causes, const std::vector<Labels>& minimal_sets) {
-  const Labels latest = latest_faults(run, causes, failure.at);
-  Explanation::Chain out = ChainMaker(run, failure, latest).make(minimal_sets);
+  const FailureCause cause = cause_in(run, failure, minimal_sets);
+  const Labels latest = latest_faults(run, causes, cause.symptom.at);
+  Explanation::Chain out = ChainMaker(run, failure, latest, cause).make();
   out.omitted += causes.size() - latest.size();
   return out;
 }

@@ -88,6 +88,17 @@ struct Deed {
   Text operator()(const fact::MemberRemoved& f) const {
     return f.on_leader ? "removes " + to_name(f.node) + " from the cluster" : "";
   }
+  Text operator()(const fact::HealthChanged& f) const {
+    if (f.health == fact::Health::alive) return "";
+    return f.health == fact::Health::down ? "declares " + to_name(f.target) + " down"
+                                          : "suspects " + to_name(f.target);
+  }
+  Text operator()(const fact::HealthChecked& f) const {
+    if (f.healthy) return "";
+    if (!f.is_down) return "counts a failed health check of " + to_name(f.target);
+    return "declares " + to_name(f.target) + " down after " +
+           count_text(f.failures, "failed health check");
+  }
   Text operator()(const fact::RepairStarted& f) const {
     return "starts to repair " + to_name(f.partition) +
            (f.sources.empty() ? "" : " from " + list_text(f.sources)) + " (" + f.mechanism + ")";

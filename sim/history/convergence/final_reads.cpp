@@ -123,7 +123,7 @@ Violation& Checker::report(const Object& object, const Op& read, std::string cod
                                             : " through " + rejoin::to_name(read.node)) +
                        " " + history_.end_text(read) + " returned " + says));
   if (is_final && !object.by_marks) {
-    out.evidence.emplace_back("no read is marked as final, so the last read of each process is");
+    add_note(out, "no read is marked as final, so the last read of each process is");
   }
   out.node = read.node;
   out.key = object.key;

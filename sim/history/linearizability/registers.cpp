@@ -145,7 +145,7 @@ class Explanation {
     if (!value.is_nil()) out.fields["value"] = to_plain(value);
     add_witness(out);
     if (finds && !has_origin()) add_origin(value, is_nothing, out);
-    if (!witness_.minimal) out.evidence.emplace_back(kNotMinimalText);
+    if (!witness_.minimal) add_note(out, std::string(kNotMinimalText));
     return out;
   }
 
@@ -234,8 +234,7 @@ class Explanation {
   }
 
   // `lines 3 to 5, process 1: reads 3`, as far as it had happened by the moment `until`.
-  [[nodiscard]] std::string evidence_of(const Op& op, std::uint64_t until) const {
-    if (rules_.is_run()) return history_.evidence_of(op);
+  [[nodiscard]] std::string imported_line(const Op& op, std::uint64_t until) const {
     const bool ended = op.outcome != Outcome::unknown && op.end <= until;
     const bool is_range = ended && op.end_line != op.call_line;
     std::string out = std::string(unit()) + (is_range ? "s " : " ") + std::to_string(op.call_line);
@@ -250,20 +249,24 @@ class Explanation {
     return ended ? out : out + ", still in progress";
   }
 
+  void add_evidence(Violation& out, const Op& op, std::uint64_t until) const {
+    history_.add_evidence(out, op);
+    if (!rules_.is_run()) out.evidence.back() = imported_line(op, until);
+  }
+
   void add_witness(Violation& out) const {
     const auto is_append = [this](std::size_t i) {
       return register_.calls[i].kind == CallKind::append && i != witness_.breaker;
     };
     auto appends = static_cast<std::size_t>(std::ranges::count_if(witness_.operations, is_append));
     if (appends > kAppendsShownMax) {
-      out.evidence.push_back("not shown: " +
-                             count_text(appends - kAppendsShownMax, "earlier append"));
+      add_note(out, "not shown: " + count_text(appends - kAppendsShownMax, "earlier append"));
     }
     Witness shown{.operations = {}, .blind = {}, .prefix = {}, .breaker = witness_.breaker};
     for (const std::size_t i : witness_.operations) {
       if (is_append(i) && appends-- > kAppendsShownMax) continue;
       shown.operations.push_back(i);
-      out.evidence.push_back(evidence_of(*register_.operations[i], breaker_.end));
+      add_evidence(out, *register_.operations[i], breaker_.end);
       if (std::ranges::count(witness_.blind, i) != 0) {
         out.evidence.back() += " (only the value that it wrote matters here)";
       }
@@ -292,13 +295,14 @@ class Explanation {
     const bool is_several = kind_of(breaker_) == CallKind::read && value.is_collection();
     if (const Op* const failed = failed_origin(value)) {
       out.code = "refused-write-read";
-      out.evidence.push_back(evidence_of(*failed, failed->end));
+      add_evidence(out, *failed, failed->end);
     } else if (!is_nothing && !is_several) {
       out.code = "unwritten-value";
       if (rules_.has_texts && !register_.extensions.empty()) return;
-      out.evidence.push_back(
-          "no client wrote " + value_text(value) + "; if it is the initial value of every key, " +
-          (rules_.is_run() ? "set `initial` to " : "pass --initial ") + to_plain(value));
+      add_note(out, "no client wrote " + value_text(value) +
+                        "; if it is the initial value of every key, " +
+                        (rules_.is_run() ? "set `initial` to " : "pass --initial ") +
+                        to_plain(value));
     }
   }
 

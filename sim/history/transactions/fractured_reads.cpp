@@ -156,8 +156,11 @@ class FractureSearch {
         violation_among(analysis_.history, ops, "fractured-read", text_of(reasons_[ids.front()]));
     if (ids.size() == 1) return out;
     for (const std::uint32_t id : ids) {
-      out.evidence.push_back(name_of(orders_[id].from) + " before " + name_of(orders_[id].to) +
-                             ": " + text_of(reasons_[id]));
+      add_note(out, name_of(orders_[id].from) + " before " + name_of(orders_[id].to) + ": " +
+                        text_of(reasons_[id]));
+      for (const std::uint32_t op :
+           {orders_[id].from, orders_[id].to, accesses_[reasons_[id].sight].op})
+        analysis_.history.cite(out, analysis_.history.operations[op]);
     }
     return out;
   }

@@ -166,11 +166,11 @@ Violation order_violation(const Analysis& analysis, OrderQuery query, std::uint3
   std::set<std::string> cases;
   for (const Refutation& each : search_order(part.history, part.observations, query).refutations) {
     if (cases.size() == kShownMax) {
-      out.evidence.emplace_back("every other order has a cycle too");
+      add_note(out, "every other order has a cycle too");
       break;
     }
     std::string text = order_witness::refutation_text(analysis, part, each);
-    if (cases.insert(text).second) out.evidence.push_back(std::move(text));
+    if (cases.insert(text).second) add_note(out, std::move(text));
   }
   return out;
 }

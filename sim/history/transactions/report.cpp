@@ -32,6 +32,12 @@ std::string inference_text(const Analysis& analysis, const Inference& inference)
          (is_process ? ", of the same process," : "") + deed(inference.later);
 }
 
+void cite_inference(Violation& out, const Analysis& analysis, std::uint32_t inference) {
+  if (inference == kNone) return;
+  analysis.history.cite(out, analysis.op_of(analysis.inferences[inference].earlier));
+  analysis.history.cite(out, analysis.op_of(analysis.inferences[inference].later));
+}
+
 std::string edge_text(const Analysis& analysis, const Edge& edge) {
   const History& history = analysis.history;
   const Op& from = history.operations[edge.from.vertex];
@@ -82,7 +88,7 @@ void add_models(Violation& violation, const Models& wanted, const Strength& rule
   violation.says += "; this rules out " + join_words(asked.empty() ? weakest : asked);
   violation.fields["rules_out"] = std::move(all);
   if (weakest == asked || asked.empty()) return;
-  violation.evidence.push_back("it rules out " + join_words(weakest) + ", and all stronger models");
+  add_note(violation, "it rules out " + join_words(weakest) + ", and all stronger models");
 }
 
 Strength premise_of(const Analysis& analysis, const Finding& finding) {
@@ -112,12 +118,13 @@ Violation violation_of(const Analysis& analysis, Anomaly anomaly, const Finding&
   for (std::size_t i = 0; i < ops.size(); ++i) {
     if (i > 0 && ops[i] == ops[i - 1]) continue;
     const Op& op = analysis.history.operations[static_cast<std::size_t>(ops[i].first)];
-    out.evidence.push_back(analysis.history.evidence_of(op));
+    analysis.history.add_evidence(out, op);
   }
   for (const std::uint32_t i : finding.inferences) {
-    out.evidence.push_back(inference_text(analysis, analysis.inferences[i]));
+    add_note(out, inference_text(analysis, analysis.inferences[i]));
+    cite_inference(out, analysis, i);
   }
-  if (cases > 1) out.evidence.push_back("this is the first of " + count_text(cases, "case"));
+  if (cases > 1) add_note(out, "this is the first of " + count_text(cases, "case"));
   add_models(out, analysis.models, forbidden_by(anomaly).with(premise_of(analysis, finding)));
   return out;
 }
@@ -179,12 +186,10 @@ Violation violation_of(const Analysis& analysis, const Cycle& cycle) {
   const Op* last = &operations[cycle.edges.front().from.vertex];
   Strength ruled_out{.shape = cycle.shape, .order = cycle.order};
   ruled_out = weakest_against(analysis, cycle, ruled_out);
-  std::vector<std::string> evidence;
   const Datum* key = nullptr;
   bool has_one_key = true;
   for (const Edge& edge : cycle.edges) {
     const Op& op = operations[edge.from.vertex];
-    evidence.push_back(analysis.history.evidence_of(op));
     if (moment_of(op) > moment_of(*last)) last = &op;
     // If it aborted, the history has an aborted read in place of this cycle.
     if (op.outcome == Outcome::unknown) ruled_out = ruled_out.with(forbidden_by(Anomaly::g1a));
@@ -203,13 +208,16 @@ Violation violation_of(const Analysis& analysis, const Cycle& cycle) {
       *last, code,
       code + " (" + kMeanings[static_cast<std::size_t>(cycle.shape)] + "): " + cycle_text(diagram));
   if (has_one_key && key != nullptr && !key->is_nil()) out.key = to_plain(*key);
-  out.evidence = std::move(evidence);
-  for (const Diagram::Edge& edge : diagram.edges) {
-    out.evidence.push_back(diagram.items[edge.from].name + " before " +
-                           diagram.items[edge.to].name + " (" + edge.kind + "): " + edge.says);
+  for (const Edge& edge : cycle.edges)
+    analysis.history.add_evidence(out, operations[edge.from.vertex]);
+  for (std::size_t i = 0; i < diagram.edges.size(); ++i) {
+    const Diagram::Edge& edge = diagram.edges[i];
+    add_note(out, diagram.items[edge.from].name + " before " + diagram.items[edge.to].name + " (" +
+                      edge.kind + "): " + edge.says);
+    cite_inference(out, analysis, cycle.edges[i].inference);
   }
   if (!cycle.is_shortest) {
-    out.evidence.emplace_back("the search ran out of its budget, so a shorter cycle may exist");
+    add_note(out, "the search ran out of its budget, so a shorter cycle may exist");
   }
   out.diagram = std::move(diagram);
   add_models(out, analysis.models, ruled_out);
@@ -222,18 +230,17 @@ Violation violation_of(const Analysis& analysis, const Cycle& cycle) {
 Violation violation_among(const History& history, const std::set<std::uint32_t>& ops,
                           const std::string& code, const std::string& says) {
   const Op* last = &history.operations[*ops.begin()];
-  std::vector<std::string> evidence;
   for (const std::uint32_t index : ops) {
     const Op& op = history.operations[index];
     if (last->outcome != Outcome::ok || (op.outcome == Outcome::ok && op.end > last->end))
       last = &op;
-    if (evidence.size() < kReportedMax) evidence.push_back(history.evidence_of(op));
-  }
-  if (ops.size() > kReportedMax) {
-    evidence.push_back("and " + count_text(ops.size() - kReportedMax, "more transaction"));
   }
   Violation out = violation_at(*last, code, code + ": " + says);
-  out.evidence = std::move(evidence);
+  for (const std::uint32_t index : ops) {
+    if (out.evidence.size() < kReportedMax) history.add_evidence(out, history.operations[index]);
+  }
+  if (ops.size() > kReportedMax)
+    add_note(out, "and " + count_text(ops.size() - kReportedMax, "more transaction"));
   return out;
 }
 

@@ -214,12 +214,11 @@ class CounterChecker final : public convergence::Checker {
     out.fields["most"] = sum_text(view.most());
     const std::size_t hidden =
         view.invoked.count - std::min(view.invoked.count, kIncrementsShownMax);
-    if (hidden != 0)
-      out.evidence.push_back("not shown: " + count_text(hidden, "earlier increment"));
+    if (hidden != 0) add_note(out, "not shown: " + count_text(hidden, "earlier increment"));
     for (std::size_t i = hidden; i < view.invoked.count; ++i) {
-      out.evidence.push_back(history_.evidence_of(*increments_[i]));
+      history_.add_evidence(out, *increments_[i]);
     }
-    out.evidence.push_back(history_.evidence_of(read));
+    history_.add_evidence(out, read);
   }
 
   std::uint64_t budget_per_key_;

@@ -28,7 +28,7 @@ Report check_echoes(const History& history, const Params& /*params*/) {
                                           history.process_text(op) + " sent " +
                                               to_brief(echo.input) + ", but the echo was " +
                                               to_brief(echo.output)));
-    out.violations.back().evidence = {history.evidence_of(op)};
+    history.add_evidence(out.violations.back(), op);
   }
   return out;
 }

@@ -233,16 +233,15 @@ class SetChecker final : public convergence::Checker {
     Violation& out = report_element(
         object, read, element, "element-lost",
         "lacks " + to_brief(element.value) + ", although " + why + history_.end_text(proof));
-    if (is_read(proof)) out.evidence.push_back(history_.evidence_of(*element.first_add));
-    out.evidence.push_back(history_.evidence_of(proof));
-    out.evidence.push_back(history_.evidence_of(*read.op));
+    if (is_read(proof)) history_.add_evidence(out, *element.first_add);
+    history_.add_evidence(out, proof);
+    history_.add_evidence(out, *read.op);
     const auto missing = std::ranges::count_if(elements_, [&read](const Element& each) {
       return each.acknowledged != nullptr && objects::precedes(*each.acknowledged, *read.op) &&
              each.discarded > read.op->end && each.last_marked != read.op;
     });
     if (missing > 1) {
-      out.evidence.push_back("the read lacks " + std::to_string(missing) +
-                             " acknowledged elements in all");
+      add_note(out, "the read lacks " + std::to_string(missing) + " acknowledged elements in all");
     }
   }
 
@@ -257,8 +256,8 @@ class SetChecker final : public convergence::Checker {
                                   : "its addition began only " + history_.call_text(*add);
       Violation& out = report_element(object, read, element, "element-never-added",
                                       "has " + to_brief(element.value) + ", although " + why);
-      if (add != nullptr) out.evidence.push_back(history_.evidence_of(*add));
-      out.evidence.push_back(history_.evidence_of(*read.op));
+      if (add != nullptr) history_.add_evidence(out, *add);
+      history_.add_evidence(out, *read.op);
       return true;
     }
     return false;

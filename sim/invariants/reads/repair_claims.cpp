@@ -57,8 +57,10 @@ void RepairClaims::judge(const Operation& read, const Claim& claim, const World&
   const std::string node = to_name(read.via);
   const std::string answer = "a direct read of " + read.key + " with " + returned_text(read, world);
   Evidence evidence;
-  evidence.add_observed(read, world).add(*missed).add(claim.started, node, "starts");
-  evidence.add(claim.at, node, "claims to be repaired").add(now.at, node, "answers " + answer);
+  evidence.add_observed(read, world).add(*missed).add_event(claim.started, read.via, "starts");
+  evidence.add_event(claim.at, read.via, "claims to be repaired")
+      .add_event(now.at, read.via, "answers " + answer)
+      .citing(read.observed);
   findings_.push_back(
       {.node = read.via,
        .key = read.key,

@@ -60,6 +60,8 @@ std::string message_name(ByteView frame, const Tag& tag) {
   return decoded ? spec->name_of(decoded->body) : std::string(spec->name);
 }
 
+static_assert(kUnderWay == RunEvents::kFateUnderWay);
+
 }  // namespace
 
 std::uint32_t Interner::of(std::string_view text) {

@@ -166,7 +166,8 @@ void Recorder::on_injected(const Step& step, const std::string& says, const Inje
                             .of = std::string(momentary ? spec.touches : spec.does),
                             .what = verdict_only_ ? "" : says,
                             .at = kernel_.now(),
-                            .until = spec.ends ? kForever : kernel_.now()});
+                            .until = spec.ends ? kForever : kernel_.now(),
+                            .nodes = injection.nodes});
   if (injection.touched != 0) ++record_.injected[inject.fault];
   if (injection.touched != 0 && !verdict_only_) convergence_.on_injected(step);
   if (spec.traits.orders_repair && injection.touched != 0)

@@ -112,7 +112,7 @@ std::string says(const action::Workload& workload) {
 std::string words_of(const Step& step) {
   if (const auto* workload = std::get_if<action::Workload>(&step.action)) return says(*workload);
   if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
-    return with_readable_values(Faults::find(inject->fault)->says(inject->params), inject->params);
+    return describe_fault(*Faults::find(inject->fault), inject->params);
   }
   if (const auto* end = std::get_if<action::End>(&step.action)) return "end of " + end->label;
   const auto* operate = std::get_if<action::Operate>(&step.action);
@@ -188,8 +188,9 @@ std::string Answers::words() const {
     if (count == all) return name;
     const bool failed = result == ResultKind::unavailable || result == ResultKind::none;
     if (count == 0 || (mixed && !failed)) continue;
+    const bool is_first = out.empty();
     append_item(out, std::to_string(count) + " ");
-    if (mixed && out.find(" of ") == std::string::npos) out += "of " + std::to_string(all) + " ";
+    if (mixed && is_first) out += "of " + std::to_string(all) + " ";
     out += name;
   }
   return out;

@@ -219,21 +219,23 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   const std::string& label = schedule_.timeline[step].label;
   const Moment moment = moment_of(step);
   Targets targets = find_targets(*fault, inject.params, moment);
-  std::string says = fault->says(targets.said);
+  std::string exact = fault->says(targets.said);
+  std::string says = describe_fault(*fault, targets.said);
+  std::string prefix;
   if (inject.may_miss && inspector_ != nullptr) spare_from_nemesis(*fault, moment, targets);
   if (!steps_[step].withheld.empty()) {
     for (auto& [name, hosts] : targets.hosts) hosts.clear();
     for (auto& [name, sets] : targets.sets) sets.assign(sets.size(), {});
-    says = "withheld, because " + steps_[step].withheld + ": " + says;
+    prefix = "withheld, because " + steps_[step].withheld + ": ";
   } else if (inject.if_tolerated && withhold_unless_tolerated(targets, moment)) {
-    says = "withheld, to keep a majority of the voters: " + says;
+    prefix = "withheld, to keep a majority of the voters: ";
   }
   fact::FaultInjected injected{.fault = inject.fault,
-                               .target = says,
+                               .target = prefix + std::move(exact),
                                .label = label,
                                .lasts = fault->ends,
                                .traits = fault->traits.with(inject.params)};
-  says = injected.readable = with_readable_values(says, inject.params);
+  says = injected.readable = prefix + says;
   name_impaired(targets, moment, injected);
   kernel_.publish({}, injected);
   FaultSite site{.kernel = kernel_,
@@ -249,6 +251,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   acting_ = step;
   State& state = steps_[step];
   state.injection = fault->inject(site);
+  state.injection.nodes = std::move(injected.nodes);
   has_injected_ = has_injected_ || fault->of_nodes || !fault->claims.empty();
   if (state.injection.open_orders) {
     for (const NodeId node : state.injection.open_orders())

@@ -82,7 +82,9 @@ void check_steps(const Schedule& schedule, End end, RunRecord& record) {
     const std::string got = std::string(to_name(first->kind)) + " of " + first->key + " got " +
                             std::string(to_name(first->result)) +
                             (wrong > 1 ? " (and " + std::to_string(wrong - 1) + " more)" : "");
-    record.add_unmet(unmet::kStepResult.with({step.label, to_name(*operate->expect), got}));
+    Diagnosis missed = unmet::kStepResult.with({step.label, to_name(*operate->expect), got});
+    missed.fields["key"] = first->key;
+    record.add_unmet(std::move(missed));
   }
 }
 

@@ -13,6 +13,7 @@
 #include "sim/history/json.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
+#include "tests/sim/invariants/citations.hpp"
 
 namespace rejoin::sim::history::testing {
 
@@ -77,7 +78,15 @@ class Script {
     const Workload* const workload = Workloads::find(model);
     REQUIRE(workload != nullptr);
     REQUIRE(problem_of(*workload, history).value_or(Misfit{}).what == "");
-    return history::check(*workload, history, params_of(*workload, settings));
+    Report out = history::check(*workload, history, params_of(*workload, settings));
+    if (!out.violations.empty()) {
+      // Only the operations of a run have request ids.
+      History run = history;
+      run.place = History::Place::request;
+      const Report of_run = history::check(*workload, run, params_of(*workload, settings));
+      for (const Violation& each : of_run.violations) check_citations(each);
+    }
+    return out;
   }
   // The codes of the violations, or else `unknown` or `vacuous`. Empty: it passes.
   [[nodiscard]] Codes codes(std::string_view model, const Settings& settings = {}) const {

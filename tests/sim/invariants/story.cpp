@@ -1,4 +1,5 @@
 #include "tests/sim/invariants/story.hpp"
+#include "tests/sim/invariants/citations.hpp"
 
 #include <algorithm>
 
@@ -225,6 +226,7 @@ std::vector<Violation> Story::violations() const {
     CAPTURE(each.says);
     CHECK(each.code != kCodeUnspecified);
     CHECK_FALSE(each.fields.empty());
+    check_citations(each);
   }
   return out;
 }

@@ -137,13 +137,10 @@ std::string problem_of_files(const SystemOptions& options) {
     if (!std::filesystem::is_regular_file(source, error))
       return "`files`: there is no template " + source;
     const std::string text = config::template_of(file, options);
-    const auto filled = fill_in(text, scope, true);
+    std::size_t error_at = 0;
+    const auto filled = fill_in(text, scope, true, &error_at);
     if (filled) continue;
-    // The error begins to quote the placeholder at its first brace.
-    const std::string_view quoted =
-        std::string_view(filled.error()).substr(filled.error().find('{'));
-    const std::string_view before =
-        std::string_view(text).substr(0, text.find(quoted.substr(0, quoted.find('}'))));
+    const std::string_view before = std::string_view(text).substr(0, error_at);
     return fmt::format("`files`: {}:{}:{}: {}; `{{{{name}}}}` stands for `{{name}}` itself",
                        file.source, std::ranges::count(before, '\n') + 1,
                        before.size() - (before.rfind('\n') + 1) + 1, filled.error());

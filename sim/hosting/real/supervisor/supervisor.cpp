@@ -180,6 +180,7 @@ bool Supervisor::on_exit(const GuestProcess& process, int status) {
   if (auto running = errands_.extract(process.id)) {
     Errand& errand = *running.mapped().errand;
     errand.failure = status == 0 ? "" : ending_of(status);
+    errand.has_exited = !WIFSIGNALED(status);
     errand.is_over = true;
     if (running.mapped().done) node_.after(0ns, std::move(running.mapped().done));
     return true;

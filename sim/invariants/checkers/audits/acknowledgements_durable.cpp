@@ -45,6 +45,7 @@ class AcknowledgementsDurable final : public Invariant {
               .says = to_name(id) + " has not synced its store since " +
                       to_seconds_text(node.unsynced_since) + ", although store.fsync is " +
                       to_text(aftermath().sync_period),
+              .evidence = Evidence().add_summary(at, id).lines(),
               .code = "never-synced",
               .fields = Details().add("unsynced_since", node.unsynced_since).take()});
     }
@@ -155,6 +156,7 @@ class AcknowledgementsDurable final : public Invariant {
                {.node = event.source.node,
                 .says = to_name(event.source.node) + " considered write " + to_name(each.write) +
                         " durable, but its disk had completed no sync that began after it",
+                .evidence = Evidence().add_summary(event.at, event.source.node).lines(),
                 .code = "not-synced",
                 .fields = Details().add("write", to_name(each.write)).take(),
                 .excuse = event.source.twin ? &excuse::kTwin : nullptr});

@@ -96,7 +96,7 @@ class EvictionsJustified final : public Invariant {
     const NodeId node = event.source.node;
     report(event, {.node = node,
                    .says = to_name(node) + " " + did,
-                   .evidence = Evidence().add(event.at, to_name(node), did).lines(),
+                   .evidence = Evidence().add_event(event.at, node, did).lines(),
                    .code = code,
                    .fields = Details().add("member", member).take()});
   }

@@ -34,8 +34,9 @@ class HybridClocksAdvance final : public Invariant {
                    .says = to_name(node) + " " + did + " the " + version_text(write, world) +
                            " in its own store",
                    .evidence = Evidence()
-                                   .add(event.at, to_name(node),
-                                        "has stored the " + version_text(write, world))
+                                   .add_event(event.at, node,
+                                              "has stored the " + version_text(write, world))
+                                   .citing({write})
                                    .lines(),
                    .code = clock.is_restored ? "not-restored" : "stamp-behind",
                    .fields = Details().add("write", to_name(write)).take()});

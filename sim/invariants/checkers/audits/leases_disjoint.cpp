@@ -30,8 +30,9 @@ class LeasesDisjoint final : public Invariant {
                  std::to_string(lease.term.value) + " after " + to_name(newest.node) +
                  " had become leader at " + to_seconds_text(newest.at) + group_suffix(lease.group),
          .evidence = Evidence()
-                         .add(newest.at, to_name(newest.node),
-                              "becomes leader of term " + std::to_string(newest.term.value))
+                         .add_event(newest.at, newest.node,
+                                    "becomes leader of term " + std::to_string(newest.term.value))
+                         .in_group(lease.group)
                          .lines(),
          .code = "overlap",
          .fields = Details().add("term", lease.term.value).add("leader", newest.node).take(),

@@ -67,6 +67,7 @@ class RaftIsolatedServersYield final : public Invariant {
             .says = to_name(over.node) +
                     " still considered itself the leader, although it had been isolated since " +
                     to_seconds_text(over.since),
+            .evidence = Evidence().add_summary(event.at, over.node).in_group(kClusterGroup).lines(),
             .code = "still-leading",
             .fields = Details().add("isolated", over.since).take(),
             .excuse = world.voters().is_alone(over.node) ? &excuse::kSoleVoter
@@ -81,13 +82,16 @@ class RaftIsolatedServersYield final : public Invariant {
       if (each.node != event.source.node) continue;
       count_judgement();
       if (++each.elections <= kElectionsMax) continue;
-      report(event, {.node = each.node,
-                     .says = to_name(each.node) + " has raised its term " +
-                             count_text(each.elections, "time") + " since it was isolated at " +
-                             to_seconds_text(each.since),
-                     .code = "term-inflated",
-                     .fields = Details().add("isolated", each.since).take(),
-                     .excuse = world.voters().is_alone(each.node) ? &excuse::kSoleVoter : nullptr});
+      report(
+          event,
+          {.node = each.node,
+           .says = to_name(each.node) + " has raised its term " +
+                   count_text(each.elections, "time") + " since it was isolated at " +
+                   to_seconds_text(each.since),
+           .evidence = Evidence().add_summary(event.at, each.node).in_group(kClusterGroup).lines(),
+           .code = "term-inflated",
+           .fields = Details().add("isolated", each.since).take(),
+           .excuse = world.voters().is_alone(each.node) ? &excuse::kSoleVoter : nullptr});
     }
   }
 

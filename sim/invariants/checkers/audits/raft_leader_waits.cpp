@@ -62,6 +62,7 @@ class RaftLeaderWaits final : public Invariant {
     const NodeId node = event.source.node;
     report(event, {.node = node,
                    .says = "the leader " + to_name(node) + " " + did + group_suffix(group),
+                   .evidence = Evidence().add_summary(event.at, node).in_group(group).lines(),
                    .code = code,
                    .fields = Details().add("group", group.value).take()});
   }

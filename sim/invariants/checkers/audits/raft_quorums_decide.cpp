@@ -104,13 +104,18 @@ class RaftQuorumsDecide final : public Invariant {
       if (2 * common(counted, half) > half.size()) continue;
       const std::string did = (decision.kind == "commit" ? "committed entry " : "won term ") +
                               std::to_string(decision.number) + " with " + list_text(counted);
-      report(event, {.node = leader,
-                     .says = to_name(leader) + " " + did + ", which is no majority of " +
-                             list_text(half) + group_suffix(group),
-                     .evidence = Evidence().add(event.at, to_name(leader), did).lines(),
-                     .code = decision.kind + "-without-quorum",
-                     .fields = Details().add("counted", counted).add("voters", half).take(),
-                     .excuse = excuse_in(world)});
+      report(event,
+             {.node = leader,
+              .says = to_name(leader) + " " + did + ", which is no majority of " + list_text(half) +
+                      group_suffix(group),
+              .evidence = Evidence().add_event(event.at, leader, did).in_group(group).lines(),
+              .code = decision.kind + "-without-quorum",
+              .fields = Details()
+                            .add("counted", counted)
+                            .add("voters", half)
+                            .add(decision.kind == "election" ? "term" : "index", decision.number)
+                            .take(),
+              .excuse = excuse_in(world)});
     }
   }
 
@@ -129,13 +134,15 @@ class RaftQuorumsDecide final : public Invariant {
       const std::string did = "changed the voters from " + list_text(last->halves.back()) + " to " +
                               list_text(next.halves.back());
       if (!overlaps) {
-        report(event, {.node = leader,
-                       .says = to_name(leader) + " " + did + ", whose majorities need not overlap" +
-                               group_suffix(entry.group),
-                       .evidence = Evidence().add(event.at, to_name(leader), did).lines(),
-                       .code = "disjoint-quorums",
-                       .fields = Details().add("index", entry.index.value).take(),
-                       .excuse = excuse_in(world)});
+        report(
+            event,
+            {.node = leader,
+             .says = to_name(leader) + " " + did + ", whose majorities need not overlap" +
+                     group_suffix(entry.group),
+             .evidence = Evidence().add_event(event.at, leader, did).in_group(entry.group).lines(),
+             .code = "disjoint-quorums",
+             .fields = Details().add("index", entry.index.value).take(),
+             .excuse = excuse_in(world)});
       }
     }
     groups_[entry.group].configurations.push_back(std::move(next));
@@ -152,19 +159,21 @@ class RaftQuorumsDecide final : public Invariant {
     const auto& commits = groups_[group].first_commits;
     const auto later = commits.upper_bound(server->leads_term);
     if (later == commits.end() || later->second >= read.invoked) return;
-    report(event, {.node = node,
-                   .key = read.key,
-                   .says = to_name(node) + " answered " + read_text(read) +
-                           " as the leader of term " + std::to_string(server->leads_term.value) +
-                           ", although a later leader had committed before the read began",
-                   .evidence = Evidence()
-                                   .add(later->second, "term " + std::to_string(later->first.value),
-                                        "commits its first entry")
-                                   .add(read)
-                                   .lines(),
-                   .code = "read-without-quorum",
-                   .fields = Details().read(read).take(),
-                   .premise = "linearizable"});
+    report(event,
+           {.node = node,
+            .key = read.key,
+            .says = to_name(node) + " answered " + read_text(read) + " as the leader of term " +
+                    std::to_string(server->leads_term.value) +
+                    ", although a later leader had committed before the read began",
+            .evidence = Evidence()
+                            .add_event(later->second, "term " + std::to_string(later->first.value),
+                                       "commits its first entry")
+                            .add(read)
+                            .in_group(group)
+                            .lines(),
+            .code = "read-without-quorum",
+            .fields = Details().read(read).take(),
+            .premise = "linearizable"});
   }
 
   RaftShadow logs_;

@@ -80,6 +80,7 @@ class RecoveryComplete final : public Invariant {
     const NodeId node = event.source.node;
     report(event, {.node = node,
                    .says = to_name(node) + " restarted " + how,
+                   .evidence = Evidence().add_summary(event.at, node).lines(),
                    .code = code,
                    .fields = Details().add("restarted", event.at).take(),
                    .excuse = excuse_});

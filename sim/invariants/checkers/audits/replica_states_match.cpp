@@ -34,6 +34,8 @@ class ReplicaStatesMatch final : public Invariant {
                              : is_data                    ? "sessions"
                              : state->of == Of::cluster   ? "metadata"
                                                           : "configurations";
+    const GroupId group = is_data ? group_of_partition(PartitionId(state->id))
+                                  : std::max(GroupId(state->id), kClusterGroup);
     const std::string position =
         "entry " + std::to_string(state->index) + " of term " + std::to_string(state->term);
     report(event, {.node = node,
@@ -43,8 +45,9 @@ class ReplicaStatesMatch final : public Invariant {
                            (is_data ? " of " + to_name(PartitionId(state->id))
                                     : group_suffix(GroupId(state->id))),
                    .evidence = Evidence()
-                                   .add(first.at, to_name(first.node), "reaches " + position)
-                                   .add(event.at, to_name(node), "reaches " + position)
+                                   .add_event(first.at, first.node, "reaches " + position)
+                                   .add_event(event.at, node, "reaches " + position)
+                                   .in_group(group)
                                    .lines(),
                    .code = what + "-differ",
                    .fields = Details()

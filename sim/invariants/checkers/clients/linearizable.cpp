@@ -207,7 +207,7 @@ class Linearizable final : public Invariant {
       evidence.add(operation);
     }
     if (!witness.minimal) {
-      evidence.add(*breaker.operation.returned, "linearizable", kNotMinimalText);
+      evidence.add_event(*breaker.operation.returned, "linearizable", kNotMinimalText);
     }
     const Operation& last = breaker.operation;
     const bool is_read = last.kind == OperationKind::read;

@@ -154,7 +154,7 @@ class NoStaleReadAfterRepair final : public Invariant {
                               to_seconds_text(made->since)
                         : "reports the repair of " + to_name(partition) + ", started at " +
                               to_seconds_text(made->since) + ", complete";
-    evidence.add(*missed).add(made->at, to_name(node), what).add(read);
+    evidence.add(*missed).add_event(made->at, node, what).add(read);
     std::string says = to_name(node);
     says += made->by_gate ? " served " + to_name(partition) + " as if repaired since "
                           : " reported " + to_name(partition) + " repaired as of ";

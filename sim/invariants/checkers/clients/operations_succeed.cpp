@@ -104,7 +104,7 @@ class OperationsSucceed final : public Invariant {
     std::uint64_t succeeded = 0;
     std::uint64_t rejected = 0;
     std::uint64_t unknown = 0;
-    std::string example{};  // the first failure without an excuse
+    EvidenceLines example{};  // the first failure without an excuse
 
     [[nodiscard]] std::uint64_t total() const { return succeeded + rejected + unknown; }
 
@@ -112,14 +112,19 @@ class OperationsSucceed final : public Invariant {
       const bool is_rejected = op.outcome == history::Outcome::failed;
       ++(op.outcome == history::Outcome::ok ? succeeded : is_rejected ? rejected : unknown);
       if (op.outcome == history::Outcome::ok || is_excused || !example.empty()) return;
-      example = to_seconds_text(op.called) + ' ' + to_name(ClientId(op.process)) + ": " +
-                history::to_text(op) + (is_rejected ? " was rejected" : " timed out");
+      const ClientId client(op.process);
+      example =
+          Evidence()
+              .add_event(op.called, client,
+                         history::to_text(op) + (is_rejected ? " was rejected" : " timed out"))
+              .citing({RequestId{client, op.call_line}})
+              .lines();
     }
 
     [[nodiscard]] Finding finding(std::string code, const std::string& says) const {
       return {.says = says + " (" + std::to_string(rejected) + " rejected, " +
                       std::to_string(unknown) + " timed out)",
-              .evidence = {example},
+              .evidence = example,
               .code = std::move(code),
               .fields = Details()
                             .add("succeeded", succeeded)

@@ -35,8 +35,8 @@ class DepartedStayDeparted final : public Invariant {
     }
     if (!change || change->before.health != fact::Health::down) return;
     if (world.node(changed->target).up || changed->version > change->before.version) return;
-    fail(event, change->before.since, "declared " + target + " down, whose process is dead,",
-         "dead-returns");
+    fail(event, change->before.since, "declared " + target + " down", "dead-returns",
+         ", whose process is dead,");
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
@@ -45,17 +45,17 @@ class DepartedStayDeparted final : public Invariant {
 
  private:
   void fail(const FactEvent& event, MonotonicTime departed, const std::string& what,
-            std::string code) {
+            std::string code, const char* aside = "") {
     const auto& changed = std::get<fact::HealthChanged>(event.fact);
     const std::string observer = to_name(event.source.node);
     const std::string health(to_name(changed.health));
     Evidence evidence;
-    evidence.add(departed, observer, what.substr(0, what.find(',')))
-        .add(event.at, observer,
-             "considers it " + health + ", at version " + std::to_string(changed.version));
+    evidence.add_event(departed, event.source.node, what)
+        .add_event(event.at, event.source.node,
+                   "considers it " + health + ", at version " + std::to_string(changed.version));
     report(event,
            {.node = event.source.node,
-            .says = observer + " " + what + " at " + to_seconds_text(departed) +
+            .says = observer + " " + what + aside + " at " + to_seconds_text(departed) +
                     ", but old gossip makes it " + health + " again",
             .evidence = evidence.lines(),
             .code = std::move(code),

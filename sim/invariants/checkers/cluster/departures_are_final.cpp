@@ -90,9 +90,9 @@ class DeparturesAreFinal final : public Invariant {
         has_new_cluster_ || rolled_back_.size() > rolled_back_.count(member.node);
     const std::string name = to_name(member.node);
     Evidence evidence;
-    evidence.add(gone->second, name, "is out of the cluster for good")
-        .add(event.at, name,
-             "is admitted as incarnation " + std::to_string(member.incarnation.value));
+    evidence.add_event(gone->second, member.node, "is out of the cluster for good")
+        .add_event(event.at, member.node,
+                   "is admitted as incarnation " + std::to_string(member.incarnation.value));
     report(event,
            {.node = member.node,
             .says = name + " was out of the cluster for good at " + to_seconds_text(gone->second) +

@@ -39,14 +39,14 @@ class MembershipAgrees final : public Invariant {
       count_judgement();
       if (agrees) continue;
       Evidence evidence;
-      evidence.add(at, "the newest member list", text_of(newest));
+      evidence.add_event(at, "the newest member list", text_of(newest));
       std::string says = "at the end " + to_name(node) + ", a live member, ";
       if (found == applied_.end()) {
         says += "has not applied a member list";
-        evidence.add(at, to_name(node), "has applied none since it started");
+        evidence.add_event(at, node, "has applied none since it started");
       } else {
         says += "lists " + text_of(*found->second.members) + " as members";
-        evidence.add(found->second.at, to_name(node), "applies " + text_of(*found->second.members));
+        evidence.add_event(found->second.at, node, "applies " + text_of(*found->second.members));
       }
       says += ", but the newest list is " + text_of(newest);
       Details details;

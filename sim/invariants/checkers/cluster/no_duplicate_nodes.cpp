@@ -49,7 +49,7 @@ class NoDuplicateNodes final : public Invariant {
                       address_text(each.address));
     }
     Evidence evidence;
-    evidence.add(event.at, to_name(event.source.node), "applies the members " + list_text(items));
+    evidence.add_event(event.at, event.source.node, "applies the members " + list_text(items));
     report(event,
            {.node = member.node,
             .says = what + ", in the member list that " + to_name(event.source.node) + " applied",

@@ -74,16 +74,16 @@ class NoFalseEviction final : public Invariant {
     if (wiped_.contains({removed.node, removed.incarnation})) return;
     if (was_impaired(removed.node, since, world)) return;
     Evidence evidence;
-    evidence.add(node.started, to_name(removed.node), "starts, and keeps running")
-        .add(decided, "the leader", "proposes to remove it")
-        .add(event.at, to_name(event.source.node), "applies the removal");
+    evidence.add_event(node.started, removed.node, "starts, and keeps running")
+        .add_event(decided, "the leader", "proposes to remove it")
+        .add_event(event.at, event.source.node, "applies the removal");
     report(event, {.node = removed.node,
                    .says = to_name(removed.node) + " was removed at " + to_seconds_text(event.at) +
                            ", although it was running and no fault had impaired it since " +
                            to_seconds_text(since),
                    .evidence = evidence.lines(),
                    .code = "healthy-member-removed",
-                   .fields = Details().add("decided", decided).take()});
+                   .fields = Details().add("member", removed.node).add("decided", decided).take()});
   }
 
   // By a fault of its own, or by faults on its links to half of the other running members.

@@ -163,11 +163,11 @@ class NoUnderReplicatedPartitions final : public Invariant {
     const std::vector<NodeId> owners = member_owners(world, worst);
     const std::string have = owners.empty() ? "no member" : list_text(owners) + " alone";
     Evidence evidence;
-    evidence.add(changed_, "the cluster", "last changes its members, leader or owners")
-        .add(at, "the members", "are " + list_text(members))
-        .add(at, "the map",
-             "of epoch " + std::to_string(world.map().epoch.value) + " gives " + to_name(worst) +
-                 " to " + list_text(world.map().owners_of(worst)));
+    evidence.add_event(changed_, "the cluster", "last changes its members, leader or owners")
+        .add_event(at, "the members", "are " + list_text(members))
+        .add_event(at, "the map",
+                   "of epoch " + std::to_string(world.map().epoch.value) + " gives " +
+                       to_name(worst) + " to " + list_text(world.map().owners_of(worst)));
     report(at, event,
            {.says = "at the end " + count_text(shortage.partitions, "partition") + " of " +
                     std::to_string(world.partition_count()) +

@@ -22,6 +22,7 @@ class NoUnexplainedHalt final : public Invariant {
                     {.node = node,
                      .says = to_name(node) + " reported that " + corrupt->file + " is corrupt (" +
                              corrupt->what + ")" + (is_true ? "" : ", but no fault had damaged it"),
+                     .evidence = Evidence().add_summary(event.at, node).lines(),
                      .code = "false-corruption",
                      .fields = Details().add("file", corrupt->file).take(),
                      .excuse = is_true ? &excuse::kDiskHarmed : nullptr});
@@ -31,6 +32,7 @@ class NoUnexplainedHalt final : public Invariant {
     report(event, {.node = node,
                    .says = to_name(node) + " halted (" + halted.reason + ")" +
                            (excuse != nullptr ? "" : ", but no fault or step gave it a reason to"),
+                   .evidence = Evidence().add_summary(event.at, node).lines(),
                    .code = "halted",
                    .fields = Details().add("reason", halted.reason).take(),
                    .excuse = excuse});

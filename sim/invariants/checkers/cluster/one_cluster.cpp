@@ -27,8 +27,8 @@ class OneCluster final : public Invariant {
     const auto other = own + 1;
     if (other == first_.end() || operation.invoked <= other->at || !is_new({}, {})) return;
     Evidence evidence = births({now.node, other->node}, world);
-    evidence.add(own->at, to_name(own->node), "serves the first operation of its cluster")
-        .add(other->at, to_name(other->node), "serves the first operation of another cluster")
+    evidence.add_event(own->at, own->node, "serves the first operation of its cluster")
+        .add_event(other->at, other->node, "serves the first operation of another cluster")
         .add(operation);
     report(event, {.says = "two clusters served clients at the same time: that of " +
                            to_name(other->node) + " from " + to_seconds_text(other->at) +
@@ -56,7 +56,7 @@ class OneCluster final : public Invariant {
       for (const auto& [id, node] : world.nodes()) {
         if (node.up && clusters.of(id) == clusters.of(leader)) nodes.push_back(id);
       }
-      evidence.add(at, to_name(leader), "leads a cluster of " + list_text(nodes));
+      evidence.add_event(at, leader, "leads a cluster of " + list_text(nodes)).with_peers(nodes);
     }
     report(at, event,
            {.says = "at the end " + std::to_string(leaders.size()) +
@@ -80,9 +80,9 @@ class OneCluster final : public Invariant {
     for (const NodeId node : nodes) {
       const Clusters::Birth* const birth = world.clusters().birth_of(world.clusters().of(node));
       if (birth == nullptr) continue;
-      evidence.add(birth->at, to_name(birth->founder),
-                   birth->is_forced ? "is forced to be the only member of a new cluster"
-                                    : "has reached no cluster, and founds one");
+      evidence.add_event(birth->at, birth->founder,
+                         birth->is_forced ? "is forced to be the only member of a new cluster"
+                                          : "has reached no cluster, and founds one");
     }
     return evidence;
   }

@@ -82,11 +82,11 @@ class OneMapAnEpoch final : public Invariant {
     const std::string partition = to_name(written.partition);
     Evidence evidence;
     evidence
-        .add(current->second.at, to_name(node),
-             "applies the map of epoch " + epoch + ", in which " + partition + " belongs to " +
-                 list_text(map.owners_of(written.partition)))
-        .add(event.at, to_name(node),
-             "stores a write of " + written.key + ", which is in that partition");
+        .add_event(current->second.at, node,
+                   "applies the map of epoch " + epoch + ", in which " + partition +
+                       " belongs to " + list_text(map.owners_of(written.partition)))
+        .add_event(event.at, node,
+                   "stores a write of " + written.key + ", which is in that partition");
     report(
         event,
         {.node = node,
@@ -105,14 +105,15 @@ class OneMapAnEpoch final : public Invariant {
     const std::string epoch = std::to_string(second.epoch.value);
     const auto& owners = first.map->owners;
     Evidence evidence;
-    evidence.add(first.at, to_name(first.node), "applies a map of epoch " + epoch)
-        .add(event.at, to_name(node), "applies another map of epoch " + epoch);
+    evidence.add_event(first.at, first.node, "applies a map of epoch " + epoch)
+        .add_event(event.at, node, "applies another map of epoch " + epoch);
     for (std::size_t p = 0; p < owners.size() && p < second.owners.size(); ++p) {
       if (owners[p] == second.owners[p]) continue;
       const std::string partition = to_name(PartitionId(static_cast<std::uint32_t>(p)));
-      evidence.add(event.at, to_name(node),
-                   "for example, " + partition + " belongs to " + list_text(second.owners[p]) +
-                       " here and to " + list_text(owners[p]) + " on " + to_name(first.node));
+      evidence.add_event(event.at, node,
+                         "for example, " + partition + " belongs to " +
+                             list_text(second.owners[p]) + " here and to " + list_text(owners[p]) +
+                             " on " + to_name(first.node));
       break;
     }
     report(event, {.node = node,
@@ -130,8 +131,8 @@ class OneMapAnEpoch final : public Invariant {
     const std::string from = std::to_string(before.epoch.value);
     const std::string to = std::to_string(epoch.value);
     Evidence evidence;
-    evidence.add(before.at, to_name(node), "applies the map of epoch " + from)
-        .add(event.at, to_name(node), "applies the map of epoch " + to);
+    evidence.add_event(before.at, node, "applies the map of epoch " + from)
+        .add_event(event.at, node, "applies the map of epoch " + to);
     report(event, {.node = node,
                    .says = to_name(node) + " went back from the map of epoch " + from +
                            " to that of epoch " + to + " without a restart",

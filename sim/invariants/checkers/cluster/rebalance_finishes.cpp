@@ -39,7 +39,7 @@ class RebalanceFinishes final : public Invariant {
     if (stuck == moves.end()) return;
     count_judgement();
     Evidence evidence;
-    evidence.add(changed_, "rebalancing", "last makes progress");
+    evidence.add_event(changed_, "rebalancing", "last makes progress");
     report(
         at, event,
         {.says = "the move of " + to_name(stuck->partition) + " to " + to_name(stuck->to) +

@@ -46,7 +46,8 @@ class AcknowledgedWritesSurvive final : public ReplicaInvariant {
     Evidence evidence;
     evidence.add(lost);
     if (loss.when && loss.skipped_by.is_none())
-      evidence.add(loss.when->at, lost.key, "no node that can return has that version any more");
+      evidence.add_event(loss.when->at, lost.key,
+                         "no node that can return has that version any more");
     if (!loss.hidden_by.is_none()) evidence.add(*world.find_write(loss.hidden_by));
     for (const auto& [node, shadow] : world.nodes()) {
       const ShadowRecord* record = world.stored(node, lost.key);
@@ -57,7 +58,7 @@ class AcknowledgedWritesSurvive final : public ReplicaInvariant {
       if (!shadow.up)
         what += world.ledger().is_gone(node) ? ", and it cannot return" : ", and it is down";
       if (shadow.up && !owner) what += ", but it does not own the key";
-      evidence.add(at, to_name(node), what);
+      evidence.add_event(at, node, what).citing_held(record);
     }
     return {.key = lost.key,
             .says = "the " + version_text(lost.id, world) + " of " + lost.key +

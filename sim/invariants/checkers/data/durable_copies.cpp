@@ -34,9 +34,11 @@ class DurableCopies final : public AcknowledgedKeys {
     for (const NodeId owner : owners) {
       const ShadowRecord* held = world.stored(owner, key);
       const bool is_volatile = held != nullptr && held->seq > world.node(owner).durable_seq;
-      evidence.add(at, to_name(owner),
-                   "stores " + held_text(held, world) + " for " + key +
-                       (is_volatile ? ", not durably" : ""));
+      evidence
+          .add_event(at, owner,
+                     "stores " + held_text(held, world) + " for " + key +
+                         (is_volatile ? ", not durably" : ""))
+          .citing_held(held);
     }
     report(at, event,
            {.key = key,

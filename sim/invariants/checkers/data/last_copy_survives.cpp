@@ -44,14 +44,16 @@ class LastCopySurvives final : public Invariant {
     count_judgement();
     if (!is_last(world, key, node, *write) || !is_new(node, key)) return;
     Evidence evidence;
-    evidence.add(*write).add(event.at, to_name(node), what);
+    evidence.add(*write).add_event(event.at, node, what);
+    if (const auto* const older = std::get_if<fact::RecordWritten>(&event.fact))
+      evidence.citing({older->origin});
     for (const auto& [id, shadow] : world.nodes()) {
       if (id == node) continue;
       const ShadowRecord* held = world.stored(id, key);
       std::string line = "stores " + held_text(held, world) + " for " + key;
       if (held != nullptr && held->seq > shadow.durable_seq) line += ", not durably";
       if (!shadow.up) line += ", and it is down";
-      evidence.add(event.at, to_name(id), line);
+      evidence.add_event(event.at, id, line).citing_held(held);
     }
     report(event, {.node = node,
                    .key = key,

@@ -38,10 +38,12 @@ class MergeNeverRegresses final : public Invariant {
         written.actors != 0 && std::ranges::any_of(forgotten_[written.key], deletes_it);
     const std::string cause = write_cause_text(written);
     Evidence evidence;
-    evidence.add(older).add(newer).add(event.at, to_name(node),
-                                       cause + " puts the " + version_text(older.id, world) +
-                                           " of " + written.key + " in place of the " +
-                                           version_text(newer.id, world));
+    evidence.add(older)
+        .add(newer)
+        .add_event(event.at, node,
+                   cause + " puts the " + version_text(older.id, world) + " of " + written.key +
+                       " in place of the " + version_text(newer.id, world))
+        .citing({older.id, newer.id});
     report(event, {.node = node,
                    .key = written.key,
                    .says = "on " + to_name(node) + ", " + cause + " replaced the " +

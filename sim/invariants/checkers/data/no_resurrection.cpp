@@ -29,9 +29,11 @@ class NoResurrection final : public Invariant {
     Evidence evidence;
     evidence.add(*world.find_write(written->origin))
         .add(*world.find_write(known->origin))
-        .add(event.at, to_name(node),
-             cause + " stores the " + version_text(written->origin, world) + " of " + written->key +
-                 (known->erased ? ", after it had erased the key" : " over its tombstone"));
+        .add_event(event.at, node,
+                   cause + " stores the " + version_text(written->origin, world) + " of " +
+                       written->key +
+                       (known->erased ? ", after it had erased the key" : " over its tombstone"))
+        .citing({written->origin});
     report(event,
            {.node = node,
             .key = written->key,

@@ -53,9 +53,9 @@ class OwnerChangeSynced final : public Invariant {
       if (holding.follows || !is_new(node, {})) continue;
       const std::string epoch = std::to_string(holding.gained->epoch.value);
       Evidence evidence;
-      evidence.add(holding.gained->at, to_name(node),
-                   "applies the map of epoch " + epoch + ", in which " + to_name(partition) +
-                       " is assigned to it");
+      evidence.add_event(holding.gained->at, node,
+                         "applies the map of epoch " + epoch + ", in which " + to_name(partition) +
+                             " is assigned to it");
       report(at, event,
              {.node = node,
               .says = to_name(node) + " gained " + to_name(partition) + " at " +
@@ -154,10 +154,9 @@ class OwnerChangeSynced final : public Invariant {
     if (is_first || before < holding.started_after || !is_new(node, {})) return;
     Evidence evidence;
     evidence
-        .add(holding.last_reason, to_name(node),
-             "last has a reason to repair " + to_name(partition))
-        .add(holding.started, to_name(node), "repairs it with " + holding.mechanism + " once more")
-        .add(event.at, to_name(node), "completes that repair");
+        .add_event(holding.last_reason, node, "last has a reason to repair " + to_name(partition))
+        .add_event(holding.started, node, "repairs it with " + holding.mechanism + " once more")
+        .add_event(event.at, node, "completes that repair");
     report(event,
            {.node = node,
             .says = to_name(node) + " has repaired " + to_name(partition) + " by " +

@@ -66,9 +66,12 @@ class RebalanceKeepsCopies final : public Invariant {
     const std::string epoch =
         std::to_string(std::get<fact::MapApplied>(event.fact).map->epoch.value);
     Evidence evidence;
-    evidence.add(write).add(event.at, to_name(event.source.node),
-                            "applies the map of epoch " + epoch + ", which moves the key from " +
-                                list_text(owners.before) + " to " + list_text(owners.after));
+    evidence.add(write)
+        .add_event(event.at, event.source.node,
+                   "applies the map of epoch " + epoch + ", which moves the key from " +
+                       list_text(owners.before) + " to " + list_text(owners.after))
+        .with_peers(owners.before)
+        .with_peers(owners.after);
     for (const NodeId owner : owners.after) evidence.add_held(event.at, owner, write.key, world);
     report(event, {.key = write.key,
                    .says = "the " + version_text(write.id, world) + " of " + write.key +

@@ -56,8 +56,8 @@ class RepairIsBounded final : public Invariant {
       const auto& [node, partition] = what;
       if (!is_new(node, {})) continue;
       Evidence evidence;
-      evidence.add(started, to_name(node), "starts to repair " + to_name(partition))
-          .add(disturbed_, "the cluster", "has no more writes or faults");
+      evidence.add_event(started, node, "starts to repair " + to_name(partition))
+          .add_event(disturbed_, "the cluster", "has no more writes or faults");
       report(at, event,
              {.node = node,
               .says = "at the end " + to_name(node) + " has been repairing " + to_name(partition) +
@@ -113,10 +113,11 @@ class RepairIsBounded final : public Invariant {
     const auto& [node, partition] = where;
     if (moved.times <= rounds_ || !is_new(node, {})) return;
     Evidence evidence;
-    evidence.add(disturbed_, "the cluster", "has no more writes or faults")
-        .add(moved.last, to_name(node),
-             "has fetched " + count_text(moved.records, "record") + " of " + to_name(partition) +
-                 " since then, in " + count_text(moved.times, "repair") + ", and changed nothing");
+    evidence.add_event(disturbed_, "the cluster", "has no more writes or faults")
+        .add_event(moved.last, node,
+                   "has fetched " + count_text(moved.records, "record") + " of " +
+                       to_name(partition) + " since then, in " + count_text(moved.times, "repair") +
+                       ", and changed nothing");
     report(at, event,
            {.node = node,
             .says = count_text(moved.times, "repair") + " of " + to_name(partition) + " by " +
@@ -139,11 +140,13 @@ class RepairIsBounded final : public Invariant {
     for (const auto& [version, stored] : versions) {
       if (stored.times <= rounds_ || !is_new(node, key)) continue;
       Evidence evidence;
-      evidence.add(disturbed_, "the cluster", "has no more writes or faults");
+      evidence.add_event(disturbed_, "the cluster", "has no more writes or faults");
       for (const auto& [other, times] : versions) {
-        evidence.add(times.last, to_name(node),
-                     "a repair stores " + seen_text({other}, world) + " for " + key + ", " +
-                         count_text(times.times, "time") + " since then");
+        evidence
+            .add_event(times.last, node,
+                       "a repair stores " + seen_text({other}, world) + " for " + key + ", " +
+                           count_text(times.times, "time") + " since then")
+            .citing({other});
       }
       report(
           at, event,

@@ -224,11 +224,15 @@ class ReplicasConverge final : public ReplicaInvariant {
           " with a write that was never acknowledged");
     Evidence evidence;
     for (const Difference& each : differences.examples) {
-      evidence.add(at, to_name(node), difference_text(world, each));
+      evidence.add_event(at, node, difference_text(world, each))
+          .citing(each.copy.live)
+          .citing(each.held_there)
+          .with_peers(each.others);
+      if (each.copy.missed != nullptr) evidence.citing({each.copy.missed->id});
     }
     if (total > differences.examples.size()) {
-      evidence.add(at, to_name(node),
-                   "and " + count_text(total - differences.examples.size(), "more key"));
+      evidence.add_event(at, node,
+                         "and " + count_text(total - differences.examples.size(), "more key"));
     }
     return {.node = node,
             .says = "at the end " + to_name(node) + " differs from " +
@@ -291,13 +295,17 @@ class ReplicasConverge final : public ReplicaInvariant {
     Evidence evidence;
     for (std::size_t i = 0; i < std::min(lost.size(), kExamplesMax); ++i) {
       const Operation& missed = *lost[i].copies.front().missed;
-      evidence.add(*missed.returned, to_name(missed.id.client),
-                   "receives the acknowledgement of the " + version_text(missed.id, world) +
-                       " of " + missed.key);
-      evidence.add(at, lost[i].key, held_instead(world, lost[i]) + "; " + left_on(world, lost[i]));
+      evidence
+          .add_event(*missed.returned, missed.id.client,
+                     "receives the acknowledgement of the " + version_text(missed.id, world) +
+                         " of " + missed.key)
+          .citing({missed.id});
+      evidence.add_event(at, lost[i].key,
+                         held_instead(world, lost[i]) + "; " + left_on(world, lost[i]));
+      for (const Copy& copy : lost[i].copies) evidence.citing(copy.live).with_peers({copy.node});
     }
     if (lost.size() > kExamplesMax) {
-      evidence.add(at, "others", "and " + count_text(lost.size() - kExamplesMax, "more key"));
+      evidence.add_event(at, "others", "and " + count_text(lost.size() - kExamplesMax, "more key"));
     }
     out.evidence = evidence.lines();
     return out;

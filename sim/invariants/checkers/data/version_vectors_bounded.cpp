@@ -43,12 +43,12 @@ class VersionVectorsBounded final : public Invariant {
     if (written.actors <= most || !is_new(node, written.key)) return;
     Evidence evidence;
     for (const NodeId owner : owners_[written.partition]) {
-      evidence.add(MonotonicTime{}, to_name(owner),
-                   "is or was an owner of " + to_name(written.partition) + ", and had " +
-                       count_text(lives_[owner].size(), "store") + " in all");
+      evidence.add_event(MonotonicTime{}, owner,
+                         "is or was an owner of " + to_name(written.partition) + ", and had " +
+                             count_text(lives_[owner].size(), "store") + " in all");
     }
     const std::string vector = "a version vector of " + count_text(written.actors, "actor");
-    evidence.add(event.at, to_name(node), "stores " + written.key + " with " + vector);
+    evidence.add_event(event.at, node, "stores " + written.key + " with " + vector);
     report(event, {.node = node,
                    .key = written.key,
                    .says = to_name(node) + " stored " + written.key + " with " + vector +

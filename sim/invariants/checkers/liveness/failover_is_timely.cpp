@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "sim/invariants/evidence.hpp"
@@ -46,27 +47,33 @@ class FailoverIsTimely final : public Invariant {
     const char* code;
     std::string message;
     MonotonicTime since;
+    NodeId member{};
+    std::optional<PartitionId> partition{};
   };
 
   void require(FactTime now, const Lack& lack, TimeBound bound) {
     const HealthyCore& core = aftermath().machines->core();
     const MonotonicTime since = std::max(lack.since, core.since);
     if (now.at - since <= bound.time) return;
-    if (!bound && !excused_lacks_.emplace(since, lack.message).second) return;
+    if (!bound && !excused_lacks_.emplace(since, lack.member, lack.partition).second) return;
     count_judgement(bound ? 1 : 0);
     std::string message =
         lack.message + " from " + to_seconds_text(since) + " to " + to_seconds_text(now.at);
     Evidence evidence;
+    evidence.add_summary(now.at, lack.member);
     if (!core.nodes.empty()) {
       message += ", although " + list_text(core.nodes) + " stayed healthy";
-      evidence.add(core.since, list_text(core.nodes), "run and reach each other from now on");
+      evidence.add_event(core.since, list_text(core.nodes), "run and reach each other from now on")
+          .with_peers(core.nodes);
     }
+    Details details;
+    if (!lack.member.is_none()) details.add("member", lack.member);
+    if (lack.partition) details.add("partition", lack.partition->value);
     report(now.at, now.event,
            {.says = message + ", and the timeouts allow " + rejoin::to_text(bound.time),
             .evidence = evidence.lines(),
             .code = lack.code,
-            .fields = Details()
-                          .add("healthy", core.nodes)
+            .fields = details.add("healthy", core.nodes)
                           .add("since", since)
                           .add("within", MonotonicTime(bound.time))
                           .take(),
@@ -100,7 +107,7 @@ class FailoverIsTimely final : public Invariant {
         continue;
       require(now,
               {"undetected", "the leader did not declare " + to_name(member.node) + " down",
-               std::max(elected_, world.node(member.node).member_since)},
+               std::max(elected_, world.node(member.node).member_since), member.node},
               machines->time_to_detect());
     }
     for (PartitionId p(0); world.has_primaries() && p.value < world.partition_count();
@@ -122,7 +129,7 @@ class FailoverIsTimely final : public Invariant {
       const TimeBound bound = machines->time_to_lead(p);
       auto& [since, excuse] = leaderless_.try_emplace(p, now.at, bound.excuse).first->second;
       if (std::exchange(excuse, bound.excuse) != bound.excuse) since = now.at;
-      require(now, {"no-primary", to_name(p) + " had no leader", since}, bound);
+      require(now, {"no-primary", to_name(p) + " had no leader", since, {}, p}, bound);
     }
   }
 
@@ -131,7 +138,8 @@ class FailoverIsTimely final : public Invariant {
   MonotonicTime elected_{};
   MonotonicTime next_review_{};
   std::map<PartitionId, std::pair<MonotonicTime, const Excuse*>> leaderless_;  // since when
-  std::set<std::pair<MonotonicTime, std::string>> excused_lacks_;  // Each is counted once.
+  // Each is counted once.
+  std::set<std::tuple<MonotonicTime, NodeId, std::optional<PartitionId>>> excused_lacks_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<FailoverIsTimely>(

@@ -32,7 +32,7 @@ class IdleClusterIsQuiet final : public Invariant {
     const auto [code, did] = unrest(event, world);
     if (code == nullptr) return;
     count_judgement();
-    fail({event.at, event.event}, code, to_name(event.source.node), did);
+    fail(event, code, did);
   }
 
   [[nodiscard]] MonotonicTime waits_until(const World& /*world*/) const override {
@@ -142,17 +142,33 @@ class IdleClusterIsQuiet final : public Invariant {
     return {};
   }
 
-  void fail(FactTime now, const char* code, const std::string& who, const std::string& did) {
+  [[nodiscard]] static Details details_of(const Fact& unrest) {
+    Details out;
+    if (const auto* removed = std::get_if<fact::MemberRemoved>(&unrest))
+      out.add("member", removed->node);
+    const auto add_partition = [&](const auto& each) {
+      if constexpr (requires { each.partition.next(); }) {
+        out.add("partition", each.partition.value);
+      } else if constexpr (requires { each.group; }) {
+        if (each.group > kClusterGroup) out.add("partition", partition_with(each.group).value);
+      }
+    };
+    std::visit(add_partition, unrest);
+    return out;
+  }
+
+  void fail(const FactEvent& now, const char* code, const std::string& did) {
+    const NodeId node = now.source.node;
     const MonotonicTime since = *idle_since();
-    report(now.at, now.event,
-           {.says = who + " " + did + " at " + to_seconds_text(now.at) +
-                    ", although the cluster had been idle since " + to_seconds_text(since),
-            .evidence = Evidence()
-                            .add(since, "cluster", "has its last fault, operation or new data")
-                            .add(now.at, who, did)
-                            .lines(),
-            .code = code,
-            .fields = Details().add("idle_since", since).take()});
+    report(now, {.says = to_name(node) + " " + did + " at " + to_seconds_text(now.at) +
+                         ", although the cluster had been idle since " + to_seconds_text(since),
+                 .evidence =
+                     Evidence()
+                         .add_event(since, "cluster", "has its last fault, operation or new data")
+                         .add_event(now.at, node, did)
+                         .lines(),
+                 .code = code,
+                 .fields = details_of(now.fact).add("idle_since", since).take()});
   }
 
   Duration after_;

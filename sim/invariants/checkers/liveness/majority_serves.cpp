@@ -389,7 +389,10 @@ class MajorityServes final : public Invariant, private ClientWatcher {
     if (!core_.nodes.empty()) {
       message += ", although " + list_text(core_.nodes) + " had been healthy since " +
                  to_seconds_text(start_of(core_));
-      evidence.add(start_of(core_), list_text(core_.nodes), "run and reach each other from now on");
+      evidence
+          .add_event(start_of(core_), list_text(core_.nodes),
+                     "run and reach each other from now on")
+          .with_peers(core_.nodes);
     }
     return {.says = message + ", and service must resume within " + bound_text(bound.time),
             .evidence = evidence.add(operation).lines(),

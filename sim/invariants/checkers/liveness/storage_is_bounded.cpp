@@ -274,8 +274,8 @@ class StorageIsBounded final : public Invariant {
            {.node = id,
             .says = to_name(id) + " keeps " + what,
             .evidence = Evidence()
-                            .add(machines().core().since, to_name(id), "is healthy from now on")
-                            .add(now_.at, to_name(id), "keeps " + what)
+                            .add_event(machines().core().since, id, "is healthy from now on")
+                            .add_event(now_.at, id, "keeps " + what)
                             .lines(),
             .code = code,
             .fields = Details().add("healthy_since", machines().core().since).take()});

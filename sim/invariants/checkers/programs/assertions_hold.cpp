@@ -40,9 +40,9 @@ class AssertionsHold final : public Invariant {
     const FactSource& source = event.source;
     const std::string host = source.node.is_none() ? to_name(source.client) : to_name(source.node);
     Evidence evidence;
-    evidence.add(event.at, host,
-                 assertion.details.empty() ? "reported it without details"
-                                           : "details: " + assertion.details);
+    evidence.add_item({.at = event.at, .node = source.node}, host,
+                      assertion.details.empty() ? "reported it without details"
+                                                : "details: " + assertion.details);
     report_another(
         event,
         {.node = source.node,

@@ -21,9 +21,8 @@ class ClaimsAgree final : public Invariant {
     if (first.value == claimed.value || !is_new(node, {})) return;
     const std::string here = to_name(event.source.node);
     Evidence evidence;
-    evidence
-        .add(first.at, to_name(first.node), "claims that " + claimed.what + " is " + first.value)
-        .add(event.at, here, "claims that it is " + claimed.value);
+    evidence.add_event(first.at, first.node, "claims that " + claimed.what + " is " + first.value)
+        .add_event(event.at, event.source.node, "claims that it is " + claimed.value);
     report(event, {.node = node,
                    .says = claimed.what + " is " + first.value + " according to " +
                            to_name(first.node) + ", but " + claimed.value + " according to " + here,

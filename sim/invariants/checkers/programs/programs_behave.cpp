@@ -2,6 +2,7 @@
 #include <set>
 
 #include "model/input_error.hpp"
+#include "model/records/citations.hpp"
 #include "model/system.hpp"
 #include "model/text/utf8.hpp"
 #include "model/value_name.hpp"
@@ -98,6 +99,30 @@ std::string function_in(const std::string& frame) {
   return name.substr(name.rfind('/') + 1);
 }
 
+// A frame of a sanitizer's report looks like `    #3 0x4f2a in main`.
+bool is_numbered_frame(std::string_view line) {
+  const std::size_t mark = line.find_first_not_of(" \t");
+  if (mark == line.npos || line[mark] != '#') return false;
+  const std::size_t end = line.find_first_not_of("0123456789", mark + 1);
+  return end != line.npos && end > mark + 1 && line[end] == ' ';
+}
+
+void add_last_words(Evidence& evidence, const FactEvent& event, const std::string& host,
+                    const std::string& line) {
+  using Kind = EvidenceItem::Kind;
+  EvidenceItem item{.kind = Kind::program_output, .at = event.at, .node = event.source.node};
+  if (line.starts_with(kStackLine)) {
+    item.kind = Kind::stack_frame;
+    evidence.add_item(std::move(item), host, line.substr(kStackLine.size()));
+    return;
+  }
+  const bool is_report = std::get<fact::ProgramFailed>(event.fact).code == "sanitizer-report";
+  if (is_report && is_numbered_frame(line)) item.kind = Kind::stack_frame;
+  // A program often prints the value that it failed on, and values are named after their writes.
+  item.requests = requests_named_in(line);
+  evidence.add_item(std::move(item), host, "wrote: " + line);
+}
+
 class ProgramsBehave final : public Invariant {
  public:
   ProgramsBehave()
@@ -130,12 +155,14 @@ class ProgramsBehave final : public Invariant {
         symptom = gist_of(error);
       } else if (line.starts_with(kLastLine)) {
         symptom = gist_of(line.substr(kLastLine.size()));
-      } else if (end != 0)
-        evidence.add(
-            event.at, node,
-            line.starts_with(kStackLine) ? line.substr(kStackLine.size()) : "wrote: " + line);
+      } else if (end != 0) {
+        add_last_words(evidence, event, node, line);
+      }
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
+    // Without a code, `how` is the program's own message.
+    evidence.add_summary(event.at, event.source.node)
+        .citing(requests_named_in(failed->code.empty() ? failed->how : error));
     Diagnosis failure{.code = failed->code, .fields = failed->details};
     if (failure.code.empty())
       failure = {.code = kCodeReported, .fields = {{kFieldCause, failed->how}}};
@@ -152,7 +179,10 @@ class ProgramsBehave final : public Invariant {
   void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t event) override {
     const std::string error = input_.error();
     if (error.empty()) return;
-    report(at, event, {.says = error, .code = std::string(kInputError)});
+    report(at, event,
+           {.says = error,
+            .evidence = Evidence().add_summary(at, {}).lines(),
+            .code = std::string(kInputError)});
   }
 
   [[nodiscard]] std::string why_vacuous() const override { return "no process was started"; }
@@ -166,6 +196,10 @@ class ProgramsBehave final : public Invariant {
                            " received a reply that does not match its request, such as a value for "
                            "a write or `ok` for a read: " +
                            rejected.reason,
+                   .evidence = Evidence()
+                                   .add_summary(event.at, {})
+                                   .citing(requests_named_in(rejected.reason))
+                                   .lines(),
                    .code = "mismatched-reply",
                    .fields = Details()
                                  .add("client", to_name(event.source.client))

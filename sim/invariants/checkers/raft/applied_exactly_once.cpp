@@ -25,12 +25,14 @@ class AppliedExactlyOnce final : public Invariant {
     const std::string first_index = std::to_string(first.index.value);
     const std::string index = std::to_string(applied.index.value);
     Evidence evidence;
-    evidence.add(first.at, to_name(first.node), "applies " + request + " at index " + first_index)
-        .add(event.at, to_name(node), "applies " + request + " at index " + index);
+    evidence.add_event(first.at, first.node, "applies " + request + " at index " + first_index)
+        .citing({applied.request})
+        .add_event(event.at, node, "applies " + request + " at index " + index)
+        .citing({applied.request});
     report(event, {.node = node,
                    .says = request + " took effect twice: at index " + first_index +
                            " of the log, and on " + to_name(node) + " again at index " + index,
-                   .evidence = evidence.lines(),
+                   .evidence = evidence.in_group(applied.group).lines(),
                    .code = "applied-twice",
                    .fields = Details()
                                  .add("request", to_name(applied.request))

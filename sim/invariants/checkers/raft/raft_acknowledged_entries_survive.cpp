@@ -222,14 +222,14 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     if (!is_new(node, {})) return;
     Evidence evidence;
     if (!server.acknowledged.is_none()) {
-      evidence.add(
-          server.counted, to_name(server.leader),
+      evidence.add_event(
+          server.counted, server.leader,
           "commits the log up to " + entry(server) + ", counting the copy on " + to_name(node));
     }
-    if (!cause.what.empty()) evidence.add(cause.at, to_name(node), cause.what);
+    if (!cause.what.empty()) evidence.add_event(cause.at, node, cause.what);
     report(event, {.node = node,
                    .says = to_name(node) + says + group_suffix(server.group),
-                   .evidence = evidence.lines(),
+                   .evidence = evidence.add_summary(event.at, node).in_group(server.group).lines(),
                    .code = code,
                    .fields = Details()
                                  .add("acknowledged_index", server.acknowledged.value)

@@ -58,15 +58,15 @@ class RaftElectionSafety final : public Invariant {
     if (!is_new(now.node, {})) return;
     const std::string term = std::to_string(fact.term.value);
     Evidence evidence;
-    evidence.add(first.at, to_name(first.node), "becomes leader of term " + term)
-        .add(now.at, to_name(now.node), "becomes leader of term " + term);
+    evidence.add_event(first.at, first.node, "becomes leader of term " + term)
+        .add_event(now.at, now.node, "becomes leader of term " + term);
     report(event,
            {.node = now.node,
             .says = "term " + term +
                     " has two leaders: " + server_text(first.node, first.incarnation) + " since " +
                     to_seconds_text(first.at) + " and " + server_text(now.node, now.incarnation) +
                     " since " + to_seconds_text(now.at) + group_suffix(fact.group),
-            .evidence = evidence.lines(),
+            .evidence = evidence.in_group(fact.group).lines(),
             .code = "two-leaders",
             .fields = Details().add("term", term).add("other_node", first.node).take()});
   }
@@ -88,13 +88,13 @@ class RaftElectionSafety final : public Invariant {
     const std::string first_name = server_text(first.node, first.incarnation);
     const std::string second_name = server_text(candidate.node, candidate.incarnation);
     Evidence evidence;
-    evidence.add(first.at, to_name(voter), "votes for " + first_name + " in term " + term)
-        .add(event.at, to_name(voter), "votes for " + second_name + " in term " + term);
+    evidence.add_event(first.at, voter, "votes for " + first_name + " in term " + term)
+        .add_event(event.at, voter, "votes for " + second_name + " in term " + term);
     report(event, {.node = voter,
                    .says = to_name(voter) + " voted twice in term " + term + ": for " + first_name +
                            " at " + to_seconds_text(first.at) + " and for " + second_name + " at " +
                            to_seconds_text(event.at) + group_suffix(fact.group),
-                   .evidence = evidence.lines(),
+                   .evidence = evidence.in_group(fact.group).lines(),
                    .code = "voted-twice",
                    .fields = Details()
                                  .add("term", term)
@@ -117,15 +117,15 @@ class RaftElectionSafety final : public Invariant {
     if (!is_new(voter, {})) return;
     const std::string term = "term " + std::to_string(won.term.value);
     Evidence evidence;
-    evidence.add(event.at, to_name(candidate),
-                 "becomes leader of " + term + " with the vote of " + to_name(voter) +
-                     ", which is not yet durable");
+    evidence.add_event(event.at, candidate,
+                       "becomes leader of " + term + " with the vote of " + to_name(voter) +
+                           ", which is not yet durable");
     report(event,
            {.node = voter,
             .says = to_name(voter) + " sent its vote for " + to_name(candidate) + " in " + term +
                     " before the vote was durable, and " + to_name(candidate) + " won with it at " +
                     to_seconds_text(event.at) + group_suffix(won.group),
-            .evidence = evidence.lines(),
+            .evidence = evidence.in_group(won.group).lines(),
             .code = "vote-before-sync",
             .fields = Details().add("term", won.term.value).add("candidate", candidate).take()});
   }

@@ -81,16 +81,16 @@ class RaftFollowersCatchUp final : public Invariant {
     const std::string committed = std::to_string(world.node(leader).applied.value);
     const std::string applied = std::to_string(node.applied.value);
     Evidence evidence;
-    evidence.add(since, to_name(node.node), "is up and can reach " + to_name(leader))
-        .add(at, to_name(leader), "leads, and has committed the log up to entry " + committed)
-        .add(at, to_name(node.node), "has applied the log up to entry " + applied);
+    evidence.add_event(since, node.node, "is up and can reach " + to_name(leader))
+        .add_event(at, leader, "leads, and has committed the log up to entry " + committed)
+        .add_event(at, node.node, "has applied the log up to entry " + applied);
     report(at, event,
            {.node = node.node,
             .says = "at the end " + to_name(node.node) +
                     ", a live member, has applied the log only up to entry " + applied +
                     ", although " + to_name(leader) +
                     ", which leads and can reach it, has committed entry " + committed,
-            .evidence = evidence.lines(),
+            .evidence = evidence.in_group(kClusterGroup).lines(),
             .code = "behind",
             .fields = Details()
                           .add("applied_index", applied)

@@ -89,17 +89,18 @@ class RaftLeaderCompleteness final : public Invariant {
              : "its log ends at entry " + std::to_string(server.log.last().value);
     Evidence evidence;
     evidence
-        .add(entry.at, to_name(entry.by),
-             "commits " + name + " in term " + std::to_string(entry.committed_in.value))
-        .add(server.leads_since, to_name(node),
-             "becomes leader of term " + std::to_string(server.leads_term.value) + "; " + instead);
+        .add_event(entry.at, entry.by,
+                   "commits " + name + " in term " + std::to_string(entry.committed_in.value))
+        .add_event(
+            server.leads_since, node,
+            "becomes leader of term " + std::to_string(server.leads_term.value) + "; " + instead);
     report(
         event,
         {.node = node,
          .says = to_name(node) + " leads term " + std::to_string(server.leads_term.value) +
                  " without " + name + ", which " + to_name(entry.by) + " had committed in term " +
                  std::to_string(entry.committed_in.value) + ": " + instead + group_suffix(group),
-         .evidence = evidence.lines(),
+         .evidence = evidence.in_group(group).lines(),
          .code = held ? "entry-replaced" : "entry-missing",
          .fields = Details()
                        .add("term", server.leads_term.value)

@@ -74,8 +74,8 @@ class RaftLeaderExists final : public Invariant {
   static std::string term_text(Term term) { return "term " + std::to_string(term.value); }
 
   static void add_leader(Evidence& evidence, const Peer& leader) {
-    evidence.add(leader.server->leads_since, to_name(leader.node),
-                 "becomes leader of " + term_text(leader.server->leads_term));
+    evidence.add_event(leader.server->leads_since, leader.node,
+                       "becomes leader of " + term_text(leader.server->leads_term));
   }
 
   void tell_no_leader(MonotonicTime at, std::uint64_t event, const World& world,
@@ -87,14 +87,14 @@ class RaftLeaderExists final : public Invariant {
       const std::string term = peer.server == nullptr || peer.server->term.is_none()
                                    ? "in an unknown term"
                                    : "in " + term_text(peer.server->term);
-      evidence.add(world.node(peer.node).started, to_name(peer.node), "starts")
-          .add(at, to_name(peer.node), "is up, " + term + ", and does not lead");
+      evidence.add_event(world.node(peer.node).started, peer.node, "starts")
+          .add_event(at, peer.node, "is up, " + term + ", and does not lead");
     }
     report(
         at, event,
         {.says = "there is no leader at the end, although " + list_text(nodes) + " are up, " +
                  std::to_string(up.size()) + " of " + count_text(world.members().size(), "member"),
-         .evidence = evidence.lines(),
+         .evidence = evidence.in_group(kClusterGroup).lines(),
          .code = "no-leader",
          .fields = Details().add("up", nodes).add("members", world.members().size()).take()});
   }
@@ -111,28 +111,30 @@ class RaftLeaderExists final : public Invariant {
       code = "outdated-leader";
       problem = ", but " + to_name(newest.node) + " is in " + term_text(newest.server->term) +
                 " and will not follow it";
-      evidence.add(at, to_name(newest.node), "is in " + term_text(newest.server->term));
+      evidence.add_event(at, newest.node, "is in " + term_text(newest.server->term));
     } else if (!server.committed_in_term) {
       code = "nothing-committed";
       problem = ", but has committed nothing in it";
-      evidence.add(at, to_name(leader.node), "has committed nothing in its term");
+      evidence.add_event(at, leader.node, "has committed nothing in its term");
     } else if (!server.uncommitted.empty() && at - server.uncommitted.front().at >= kPatience) {
       const ShadowServer::Append& stuck = server.uncommitted.front();
       const std::string entry = "entry " + std::to_string(stuck.index.value);
       code = "commit-stuck";
       problem =
           ", but cannot commit: its " + entry + " has waited since " + to_seconds_text(stuck.at);
-      evidence.add(stuck.at, to_name(leader.node), "appends " + entry)
-          .add(at, to_name(leader.node), "has not committed " + entry);
+      evidence.add_event(stuck.at, leader.node, "appends " + entry)
+          .add_event(at, leader.node, "has not committed " + entry);
     }
     if (problem.empty()) return;
+    Details details;
+    if (!server.uncommitted.empty())
+      details.add("uncommitted_index", server.uncommitted.front().index.value);
     report(at, event,
            {.node = leader.node,
             .says = name + problem,
-            .evidence = evidence.lines(),
+            .evidence = evidence.in_group(kClusterGroup).lines(),
             .code = code,
-            .fields = Details()
-                          .add("term", server.leads_term.value)
+            .fields = details.add("term", server.leads_term.value)
                           .add("highest_term", newest.server->term.value)
                           .take()});
   }
@@ -141,14 +143,14 @@ class RaftLeaderExists final : public Invariant {
     Evidence evidence;
     add_leader(evidence, peer);
     add_leader(evidence, leader);
-    evidence.add(at, to_name(peer.node), "still acts as leader");
+    evidence.add_event(at, peer.node, "still acts as leader");
     report(at, event,
            {.node = peer.node,
             .says = "at the end " + to_name(peer.node) + " still leads " +
                     term_text(peer.server->leads_term) + ", although " + to_name(leader.node) +
                     " has led " + term_text(leader.server->leads_term) + " since " +
                     to_seconds_text(leader.server->leads_since),
-            .evidence = evidence.lines(),
+            .evidence = evidence.in_group(kClusterGroup).lines(),
             .code = "deposed-leader",
             .fields = Details()
                           .add("term", peer.server->leads_term.value)

@@ -70,13 +70,13 @@ class RaftLogMatching final : public Invariant {
     const std::string entry =
         "entry " + std::to_string(fact.index.value) + " of term " + std::to_string(fact.term.value);
     Evidence evidence;
-    evidence.add(first.at, to_name(other), "has appended " + entry)
-        .add(event.at, to_name(node), "appends " + entry + " " + how);
+    evidence.add_event(first.at, other, "has appended " + entry)
+        .add_event(event.at, node, "appends " + entry + " " + how);
     report(event, {.node = node,
                    .says = "the logs of " + to_name(other) + " and " + to_name(node) +
                            " do not match: " + to_name(node) + " appended " + entry + " " + how +
                            group_suffix(fact.group),
-                   .evidence = evidence.lines(),
+                   .evidence = evidence.in_group(fact.group).lines(),
                    .code = code,
                    .fields = Details()
                                  .add("index", fact.index.value)

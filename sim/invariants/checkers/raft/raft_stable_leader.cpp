@@ -123,17 +123,17 @@ class RaftStableLeader final : public Invariant {
     if (!is_new(watch.leader, {})) return;
     Evidence evidence;
     evidence
-        .add(watch.led_since, to_name(watch.leader),
-             "becomes leader of term " + std::to_string(watch.term.value))
-        .add(watch.healed, "network", "the network heals")
-        .add(event.at, to_name(watch.leader), how);
+        .add_event(watch.led_since, watch.leader,
+                   "becomes leader of term " + std::to_string(watch.term.value))
+        .add_event(watch.healed, "network", "the network heals")
+        .add_event(event.at, watch.leader, how);
     report(event,
            {.node = watch.leader,
             .says = to_name(watch.leader) + " led a majority when the network healed at " +
                     to_seconds_text(watch.healed) + ", and " + how + " at " +
                     to_seconds_text(event.at) +
                     ", although it had neither crashed nor lost its quorum",
-            .evidence = evidence.lines(),
+            .evidence = evidence.in_group(kClusterGroup).lines(),
             .code = code,
             .fields = Details().add("term", watch.term.value).add("healed", watch.healed).take()});
   }

@@ -50,8 +50,8 @@ class RaftStateMachineSafety final : public Invariant {
     if ((first.term != fact.term || first.digest != fact.digest) && is_new(node, {})) {
       const std::string first_term = std::to_string(first.term.value);
       Evidence evidence;
-      evidence.add(first.at, to_name(first.node), "applies " + index + " of term " + first_term)
-          .add(event.at, to_name(node), "applies another entry " + index + ", of term " + term);
+      evidence.add_event(first.at, first.node, "applies " + index + " of term " + first_term)
+          .add_event(event.at, node, "applies another entry " + index + ", of term " + term);
       report(event,
              {.node = node,
               .says = to_name(first.node) + " and " + to_name(node) +
@@ -59,7 +59,7 @@ class RaftStateMachineSafety final : public Invariant {
                       (first.term == fact.term ? "both of term " + term + ", with different content"
                                                : "of term " + first_term + " and of term " + term) +
                       group_suffix(fact.group),
-              .evidence = evidence.lines(),
+              .evidence = evidence.in_group(fact.group).lines(),
               .code = "different-entries",
               .fields = Details()
                             .add("index", index)
@@ -71,15 +71,15 @@ class RaftStateMachineSafety final : public Invariant {
     Position& last = last_[{node, event.source.twin}][fact.group];
     if (fact.index <= last.index && is_new(node, {})) {
       Evidence evidence;
-      evidence.add(last.at, to_name(node), "has applied up to " + std::to_string(last.index.value))
-          .add(event.at, to_name(node), "applies entry " + index);
+      evidence.add_event(last.at, node, "has applied up to " + std::to_string(last.index.value))
+          .add_event(event.at, node, "applies entry " + index);
       report(
           event,
           {.node = node,
            .says = to_name(node) + " applied entry " + index +
                    " although its state already included entry " +
                    std::to_string(last.index.value) + group_suffix(fact.group),
-           .evidence = evidence.lines(),
+           .evidence = evidence.in_group(fact.group).lines(),
            .code = "out-of-order",
            .fields = Details().add("index", index).add("applied_index", last.index.value).take()});
     }
