@@ -99,7 +99,7 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
     search_reports availability
     rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
-    procedures write_fates fault_ends first_screen omissions absent_replicas)
+    procedures write_fates fault_ends first_screen omissions absent_replicas one_cause)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()

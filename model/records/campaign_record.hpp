@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 #include "model/records/feature_coverage.hpp"
+#include "model/records/reported_cause.hpp"
 #include "model/records/search_verdict.hpp"
 #include "model/scope.hpp"
 
@@ -29,6 +30,7 @@ struct FailureGroup {
   std::string reproduce;  // the command that shows it again
   bool mutant = false;    // the first seed ran a mutant, which `run --seed` does not repeat
   std::string code{};     // of the violation; may be empty
+  ReportedCause cause{};  // It explains the run that `reproduce` makes.
 };
 
 // A failure that an earlier campaign saved, run again before the first seed.
@@ -49,6 +51,7 @@ struct ReplayedFailure {
   // It was saved under another simulation version, so a pass does not show a fix.
   bool is_outdated = false;
   bool was_undecided = false;  // it was saved for the verdict UNKNOWN
+  ReportedCause cause{};
 };
 
 // A saved failure that was not run, because it was found under other settings.

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
@@ -79,6 +80,11 @@ std::string markdown_of(const CampaignRecord& record) {
   for (const std::string& each : coverage_warnings(record)) important.push_back("Warning: " + each);
   for (const std::string& each : important) out += fmt::format("**{}**\n\n", markdown_cell(each));
   out += markdown_groups("failure", record.groups) + markdown_groups("undecided", record.undecided);
+  std::set<std::string> causes;  // A seed may have found a saved failure again.
+  for (const Problem& each : problems_of(record)) {
+    if (each.paragraphs == 1 || !causes.insert(each.block[each.paragraphs - 1]).second) continue;
+    for (std::size_t i = 0; i < each.paragraphs; ++i) out += markdown_cell(each.block[i]) + "\n\n";
+  }
   const CheckedReport checked = checked_report(record, true);
   out += markdown_checked(checked);
   Texts items = checked.notes;

@@ -9,6 +9,7 @@
 #include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
 #include "reports/requests.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/scope.hpp"
 
 namespace rejoin::reports {
@@ -28,33 +29,33 @@ Json skipped_json(const SkippedFailure& each) {
 }
 
 Json record_json(const CampaignRecord& record) {
-  const auto with_history = [&record](const std::string& slug, Json out) {
-    const FailureHistory history = history_in(record, slug);
+  const auto with_details = [&record](const auto& failure, Json out) {
+    const FailureHistory history = history_in(record, failure.slug);
     out["returned"] = history.has_returned();
     out["history"] = array_of(history.turns, turn_json);
-    return out;
+    return with_cause(std::move(out), failure.cause);
   };
   const auto group_json = [&](const FailureGroup& group) {
-    return with_history(group.slug, {{"signature", group.slug},
-                                     {"broke", group.what},
-                                     {"code", group.code},
-                                     {"role", group.role},
-                                     {"says", group.says},
-                                     {"first_seed", group.first_seed},
-                                     {"mutant", group.mutant},
-                                     {"count", group.count},
-                                     {"saved", group.saved},
-                                     {"shrunk_to", group.shrunk_to},
-                                     {"reproduce", group.reproduce}});
+    return with_details(group, {{"signature", group.slug},
+                                {"broke", group.what},
+                                {"code", group.code},
+                                {"role", group.role},
+                                {"says", group.says},
+                                {"first_seed", group.first_seed},
+                                {"mutant", group.mutant},
+                                {"count", group.count},
+                                {"saved", group.saved},
+                                {"shrunk_to", group.shrunk_to},
+                                {"reproduce", group.reproduce}});
   };
   const auto replayed_json = [&](const ReplayedFailure& each) {
-    return with_history(each.slug, {{"signature", each.slug},
-                                    {"file", each.file},
-                                    {"outcome", outcome_name(each.outcome)},
-                                    {"outdated", each.is_outdated},
-                                    {"says", each.says},
-                                    {"shrunk_to", each.shrunk_to},
-                                    {"reproduce", each.reproduce}});
+    return with_details(each, {{"signature", each.slug},
+                               {"file", each.file},
+                               {"outcome", outcome_name(each.outcome)},
+                               {"outdated", each.is_outdated},
+                               {"says", each.says},
+                               {"shrunk_to", each.shrunk_to},
+                               {"reproduce", each.reproduce}});
   };
   Json never_hit = Json::object();
   for (const PhaseRow& row : phase_rows(record)) {
@@ -114,7 +115,8 @@ Json record_json(const CampaignRecord& record) {
 Json page_failure_json(const FailureGroup& group) {
   return {{"signature", group.slug},
           {"invariant", group.what},
-          {"says", group.says},
+          {"says", symptom_above(group.cause, group.says)},
+          {"cause", cause_paragraphs(group.cause)},
           {"seeds", group.count},
           {"first", group.first_seed},
           {"mutant", group.mutant},

@@ -27,7 +27,13 @@ void add_table(Page& page, const Table& table) {
 
 void add_block(Page& page, const Problem& problem) {
   page.section(problem.name);
-  for (const std::string& line : problem.block) page.verbatim(line, 2);
+  for (std::size_t i = 0; i < problem.block.size(); ++i) {
+    if (i != 0 && i < problem.paragraphs) {
+      page.paragraph(problem.block[i], 2, 4);
+    } else {
+      page.verbatim(problem.block[i], 2);
+    }
+  }
 }
 
 void add_saved(Page& page, const CampaignRecord& record) {
@@ -251,7 +257,8 @@ std::vector<Entry> entries_of(const CampaignRecord& record) {
 }
 
 void put_cause(Page& page, const Problem& problem, const CampaignTextOptions& options) {
-  page.paragraph(bounded_text(problem.block.front(), 3, options.width - 4), 2, 4);
+  for (std::size_t i = 0; i < problem.paragraphs; ++i)
+    page.paragraph(bounded_text(problem.block[i], 3, options.width - 4), 2, 4);
 }
 
 // The first `shown` entries, of which the first `blocks` have their whole block.
@@ -262,7 +269,8 @@ std::string entries_text(const std::vector<Entry>& entries, std::size_t blocks, 
     const Problem& problem = entries[i].problem;
     page.section(problem.name);
     put_cause(page, problem, options);
-    for (std::size_t k = 1; k < problem.block.size(); ++k) page.verbatim(problem.block[k], 2);
+    for (std::size_t k = problem.paragraphs; k < problem.block.size(); ++k)
+      page.verbatim(problem.block[k], 2);
   }
   if (blocks < entries.size()) page.blank();
   for (std::size_t i = blocks; i < shown; ++i) {

@@ -7,6 +7,7 @@
 
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
 
@@ -28,13 +29,15 @@ using Replay = ReplayedFailure::Outcome;
 
 // Adds the fields that have a value, and then the history of the failure.
 Problem with_block(Problem problem, const CampaignRecord& record, const std::string& slug,
+                   const ReportedCause& cause,
                    std::vector<std::pair<std::string, std::string>> fields) {
   const FailureHistory history = history_in(record, slug);
   fields.emplace_back("project", record.project_commit);
   fields.emplace_back(history.has_returned() ? "regression" : "history", history.text());
-  const std::string repeated = "Not " + problem.type + ": ";
-  const std::size_t start = problem.message.starts_with(repeated) ? repeated.size() : 0;
-  problem.block = {problem.type + ": " + problem.message.substr(start)};
+  problem.message = symptom_above(cause, problem.message);
+  problem.block = cause_paragraphs(cause);
+  problem.block.insert(problem.block.begin(), titled_sentence(problem.type, problem.message));
+  problem.paragraphs = problem.block.size();
   for (const auto& [label, value] : fields) {
     if (!value.empty()) problem.block.push_back(fmt::format("{:<11}{}", label, value));
   }
@@ -45,7 +48,7 @@ Problem with_block(Problem problem, const CampaignRecord& record, const std::str
 std::string seeds_text(const CampaignRecord& record) {
   const std::string asked = fmt::format("{}..{}", record.first_seed, record.last_seed);
   const bool is_short = record.ran <= record.last_seed - record.first_seed;
-  const bool has_answer = verdict_of(record) == "fail" && record.stopped != "interrupted";
+  const bool has_answer = verdict_of(record) == "fail" && !record.interrupted;
   if (record.stopped.empty() || !is_short || has_answer) return "seeds " + asked;
   if (record.ran == 0) return "no seed of " + asked;
   if (record.skipped != 0) return "some seeds of " + asked;
@@ -61,7 +64,7 @@ Problem problem_of(const CampaignRecord& record, const FailureGroup& group) {
   if (group.count > 1) seed += fmt::format(", the first of {}", group.count);
   const std::string title = fmt::format("{} ({})", group.what, counted(group.count, "seed"));
   return with_block({group.slug, record.file, group.what, title, group.says, {}}, record,
-                    group.slug,
+                    group.slug, group.cause,
                     {{"shrunk to", group.shrunk_to},
                      {"saved", group.saved},
                      {"reproduce", group.reproduce},
@@ -79,6 +82,7 @@ Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {
   if (saved.is_outdated) title = "passes, but under another simulation version: search again";
   return with_block(
       {"saved: " + saved.slug, saved.file, title, title, saved.says, {}}, record, saved.slug,
+      saved.cause,
       {{"shrunk to", saved.shrunk_to}, {"saved", saved.file}, {"reproduce", saved.reproduce}});
 }
 

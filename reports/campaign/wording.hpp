@@ -19,6 +19,7 @@ struct Problem {
   std::string title;    // the type, with how often it occurred
   std::string message;  // one sentence
   Texts block;          // the lines to paste into a bug report; the first one has the message
+  std::size_t paragraphs = 1;  // This many lines of `block` give the symptom and its cause.
 };
 [[nodiscard]] Problem problem_of(const CampaignRecord& record, const FailureGroup& group);
 [[nodiscard]] Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved);

@@ -11,6 +11,7 @@
 #include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
 #include "reports/requests.hpp"
+#include "reports/run/failures.hpp"
 
 namespace rejoin::reports {
 
@@ -98,7 +99,7 @@ Json properties_of(const SarifFailure& failure, const SarifTool& tool) {
   add("saved", failure.saved);
   add("shrunk_to", failure.shrunk_to);
   add("reproduce", failure.reproduce);
-  return out;
+  return failure.cause.text.empty() ? out : with_cause(out, failure.cause);
 }
 
 Json result_json(const SarifFailure& failure, std::size_t rule, const SarifTool& tool) {
@@ -107,6 +108,8 @@ Json result_json(const SarifFailure& failure, std::size_t rule, const SarifTool&
   place["region"] = {{"startLine", std::max(failure.line, 1)}};
   // GitHub shows the message and no properties.
   std::string says = failure.says;
+  for (const std::string& each : cause_paragraphs(failure.cause)) says += "\n" + each;
+  if (!failure.regression.empty()) says += "\nregression: " + failure.regression;
   if (!failure.reproduce.empty()) says += "\nreproduce: " + failure.reproduce;
   return {
       {"ruleId", failure.rule},
@@ -144,11 +147,11 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
     const auto as_saved =
         each.was_undecided ? ReplayedFailure::Outcome::unknown : ReplayedFailure::Outcome::fails;
     if (told && each.outcome == as_saved) continue;
-    out.push_back({rule_of(each.slug, tool), each.slug, each.says});
+    out.push_back({rule_of(each.slug, tool), each.slug, symptom_above(each.cause, each.says)});
     SarifFailure& failure = out.back();
     if (each.outcome == ReplayedFailure::Outcome::differs) {
       failure.signature += "-differs";
-      failure.says = "a saved failure fails in another way: " + each.says;
+      failure.says = "a saved failure fails in another way: " + failure.says;
     } else if (each.outcome == ReplayedFailure::Outcome::unknown) {
       failure.rule = "unknown";
       if (!each.was_undecided) failure.signature = "unknown-" + each.slug;
@@ -159,6 +162,7 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
     failure.saved = each.file;
     failure.shrunk_to = each.shrunk_to;
     failure.reproduce = each.reproduce;
+    failure.cause = each.cause;
   }
 }
 
@@ -201,12 +205,14 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
       warnings.push_back(record.file + ": " + each);
     const std::size_t first = all.size();
     for (const FailureGroup& group : all_groups(record)) {
-      SarifFailure& failure = all.emplace_back(SarifFailure{group.what, group.slug, group.says});
+      SarifFailure& failure = all.emplace_back(
+          SarifFailure{group.what, group.slug, symptom_above(group.cause, group.says)});
       if (!group.mutant) failure.seed = group.first_seed;
       failure.count = group.count;
       failure.saved = group.saved;
       failure.shrunk_to = group.shrunk_to;
       failure.reproduce = group.reproduce;
+      failure.cause = group.cause;
     }
     add_replayed(record, tool, all);
     for (const std::string& name : never_judged(record)) {
@@ -219,7 +225,7 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
       all[i].scenario = record.scenario;
       all[i].file = record.file;
       const FailureHistory history = history_in(record, all[i].signature);
-      if (history.has_returned()) all[i].says += "\nregression: " + history.text();
+      if (history.has_returned()) all[i].regression = history.text();
     }
   }
   return sarif(all, tool, std::ranges::any_of(records, &CampaignRecord::interrupted), warnings);

@@ -45,6 +45,8 @@ struct SarifFailure {
   std::string saved = {};                  // file of the smallest schedule; may be empty
   std::string shrunk_to = {};              // may be empty
   std::string reproduce = {};              // the command that shows it; may be empty
+  ReportedCause cause = {};
+  std::string regression = {};  // This is the history of a failure that has returned.
 };
 
 // `warnings` become notifications of the tool, because they are no findings about the code.

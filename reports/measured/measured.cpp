@@ -264,28 +264,28 @@ Table measured_table(const std::vector<const MeasuredTable*>& tables) {
   return out;
 }
 
-std::vector<std::string> measured_notes(const std::vector<const MeasuredTable*>& tables) {
-  std::vector<std::string> out;
+std::vector<Cell> measured_notes(const std::vector<const MeasuredTable*>& tables) {
+  std::vector<Cell> out;
   const bool is_grouped = tables.size() > 1;
   for (const std::string& source : measured::sources_of(tables)) {
-    out.push_back((is_grouped ? fmt::format("[{}] ", out.size() + 1) : "Source: ") + source);
+    out.push_back(
+        {(is_grouped ? fmt::format("[{}] ", out.size() + 1) : "Source: ") + source, Paint::dim});
   }
   for (const MeasuredTable* table : tables) {
     const std::string where = is_grouped ? " in " + table->scenario : "";
-    if (!table->fitted.empty()) out.push_back("Fitted" + where + ": " + table->fitted);
+    if (!table->fitted.empty())
+      out.push_back({"Fitted" + where + ": " + table->fitted, Paint::dim});
     for (const std::string& warning : table->warnings)
-      out.push_back(fmt::format("Warning{}: {}", where, warning));
+      out.push_back({fmt::format("Warning{}: {}", where, warning), Paint::warn});
   }
   return out;
 }
 
 void put_measured(Page& page, const std::vector<const MeasuredTable*>& tables) {
   page.table(measured_table(tables));
-  const std::vector<std::string> notes = measured_notes(tables);
+  const std::vector<Cell> notes = measured_notes(tables);
   if (!notes.empty()) page.blank();
-  for (const std::string& note : notes) {
-    page.paragraph(note, 2, 6, note.starts_with("Warning") ? Paint::warn : Paint::dim);
-  }
+  for (const Cell& note : notes) page.paragraph(note.text, 2, 6, note.paint);
 }
 
 }  // namespace rejoin::reports

@@ -32,8 +32,7 @@ void add_measured(const Measurements& measurements, const Schedule& schedule, bo
 // Several tables become one, with the scenario's name in a row above its results.
 [[nodiscard]] Table measured_table(const std::vector<const MeasuredTable*>& tables);
 // The lines below it: sources, fitted parameters and warnings.
-[[nodiscard]] std::vector<std::string> measured_notes(
-    const std::vector<const MeasuredTable*>& tables);
+[[nodiscard]] std::vector<Cell> measured_notes(const std::vector<const MeasuredTable*>& tables);
 void put_measured(Page& page, const std::vector<const MeasuredTable*>& tables);
 
 }  // namespace rejoin::reports

@@ -26,6 +26,13 @@ std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials
   return out;
 }
 
+const RunRecord& featured_trial(const std::vector<RunRecord>& trials) {
+  const auto ordered = in_seed_order(trials);
+  const auto failed = std::ranges::find_if(
+      ordered, [](const RunRecord* trial) { return trial->verdict != Verdict::pass; });
+  return failed == ordered.end() ? *ordered.front() : **failed;
+}
+
 Verdict worst_verdict(const std::vector<RunRecord>& trials) {
   if (trials.size() > 1 && !measured_misses(trials).empty()) return Verdict::fail;
   for (const Verdict verdict :

@@ -26,6 +26,8 @@ struct Spread {
 };
 
 [[nodiscard]] std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials);
+// Returns the first trial that did not pass, or else the first one.
+[[nodiscard]] const RunRecord& featured_trial(const std::vector<RunRecord>& trials);
 // The worst there was: fail, then unbounded, then unknown, then vacuous, then pass. A measurement
 // that misses its expectation is a failure.
 [[nodiscard]] Verdict worst_verdict(const std::vector<RunRecord>& trials);

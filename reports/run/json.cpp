@@ -4,6 +4,7 @@
 #include "reports/json.hpp"
 #include "model/check.hpp"
 #include "model/release.hpp"
+#include "reports/cause/json.hpp"
 #include "reports/diagram.hpp"
 #include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
@@ -167,8 +168,15 @@ Json file_json(const std::vector<RunRecord>& trials) {
   out["faults"] = all(&RunRecord::faults, fault_json);
   out["transitions"] = all(&RunRecord::transitions, transition_json);
   out["incidents"] = all(&RunRecord::incidents, transition_json);
-  out["causes"] = trials.front().causes;
-  out["confirmed"] = trials.front().confirmed;
+  const RunRecord& featured = featured_trial(trials);
+  out["causes"] = featured.causes;
+  // The first trial holds the causes of measurements, which concern all trials.
+  for (const std::string& miss : measured_misses(trials)) {
+    if (trials.front().causes.contains(miss)) out["causes"][miss] = trials.front().causes.at(miss);
+  }
+  out["cause_details"] = object_of(featured.cause_details, cause_json);
+  out["cause_seed"] = featured.seed;
+  out["confirmed"] = featured.confirmed;
   out["reads"] = all(&RunRecord::reads, read_json);
   out["metrics"] = metrics_json(trials);
   out["warnings"] = all(&RunRecord::warnings, as_it_is);

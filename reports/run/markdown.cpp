@@ -9,6 +9,7 @@
 #include "reports/measured/measured.hpp"
 #include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/tables.hpp"
 #include "reports/scope.hpp"
@@ -70,7 +71,8 @@ std::string reads_of(const RunRecord& record) {
     if (!read.stale || ++wrong > kReadsMax) continue;
     const Operation& operation = read.operation;
     rows += markdown_row({operation.key, to_name(operation.served_by), result_name(operation),
-                          read.expected_value, read.why});
+                          read.expected_value,
+                          cause_of_read(ordered_failures(record), operation.id, read.why)});
   }
   if (wrong == 0) return "";
   return rows + markdown_end(wrong, kReadsMax);
@@ -83,7 +85,7 @@ std::string violations_of(const RunRecord& record) {
     rows += markdown_row({violation.invariant, violation.expected ? "yes" : "no",
                           to_seconds_text(violation.at), violation.says});
   }
-  rows += markdown_end(record.violations.size(), kViolationsMax);
+  rows += markdown_end(violation_count(record), kViolationsMax);
   for (const Violation& violation : record.violations) {
     const Diagram& cycle = violation.diagram;
     if (cycle.kind != Diagram::Kind::cycle) continue;
@@ -97,10 +99,18 @@ std::string violations_of(const RunRecord& record) {
   return rows;
 }
 
+std::string markdown_causes(const RunRecord& record) {
+  std::string out;
+  for (const RunFailure& each : explained_failures(record))
+    out += markdown_cell(each.symptom()) + "\n\n**Why:** " + markdown_cell(each.cause) + ".\n\n";
+  return out;
+}
+
 std::string one_run(const RunRecord& record) {
   std::string out =
       fmt::format("### {}, seed {}: {}\n\n{}\n\n", markdown_cell(record.scenario), record.seed,
                   to_name(record.verdict), markdown_cell(verdict_sentence(record)));
+  out += markdown_causes(record);
   for (const std::string& line : ScopeReport{record.judged, record.scope}.overview())
     out += markdown_cell(line) + "\n\n";
   out += steps_of(record) + reads_of(record) + violations_of(record);
@@ -136,7 +146,7 @@ std::string measurements_of(const std::vector<std::vector<RunRecord>>& files) {
     std::ranges::transform(row, texts.begin(), &Cell::text);
     out += markdown_row(texts);
   }
-  for (const std::string& note : measured_notes(tables)) out += "\n" + markdown_cell(note) + "\n";
+  for (const Cell& note : measured_notes(tables)) out += "\n" + markdown_cell(note.text) + "\n";
   return out + "\n";
 }
 
@@ -167,10 +177,17 @@ std::string markdown_report(const std::vector<std::vector<RunRecord>>& files) {
     for (const std::string& each : omission_sentences(sums_of(trials).scope.requests))
       rows += "\n" + markdown_cell(trials.front().scenario + ": " + each) + "\n";
   }
+  rows += "\n";
+  for (const std::vector<RunRecord>& trials : files) {
+    const RunRecord& record = featured_trial(trials);
+    if (record.verdict == Verdict::pass || record.causes.empty()) continue;
+    rows += fmt::format("#### {}, seed {}\n\n{}", markdown_cell(record.scenario), record.seed,
+                        markdown_causes(record));
+  }
   return measurements +
          fmt::format("### {}: {} as expected, {} not\n\n", counted(runs, "run"), passed,
                      runs - passed) +
-         rows + "\n";
+         rows;
 }
 
 }  // namespace rejoin::reports

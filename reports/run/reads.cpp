@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "model/text/excerpt.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/run/sections.hpp"
 
 namespace rejoin::reports {
@@ -100,7 +101,8 @@ void put_wrong(Page& page, const RunRecord& record, const ReadRecord& read) {
   for (const std::string& line : {should_have(record, read), saw_instead(record, read)}) {
     if (!line.empty()) page.paragraph(line, 4, 4);
   }
-  if (!read.why.empty()) page.paragraph("Why: " + read.why + ".", 4, 4);
+  const std::string why = cause_of_read(ordered_failures(record), read.operation.id, read.why);
+  if (!why.empty()) page.paragraph("Why: " + why + ".", 4, 4);
 }
 
 std::string_view name_of(ResultKind result) {
@@ -158,7 +160,13 @@ std::vector<ReadRecord>::const_iterator first_wrong_read(const RunRecord& record
 std::string read_sentence(const ReadRecord& read) {
   const Operation& op = read.operation;
   const std::string step = op.label.empty() ? "" : " (" + op.label + ")";
-  return "At " + to_seconds_text(op.invoked) + step + " " + whom(op) + " " + answer(op) + ".";
+  // The timeline shows when a read began, which serves as the time of a prompt answer too.
+  constexpr Duration kPromptAnswerMax = 50ms;
+  const MonotonicTime answered = op.returned.value_or(op.invoked);
+  const bool is_late = answered - op.invoked > kPromptAnswerMax;
+  return "At " + to_seconds_text(is_late ? answered : op.invoked) + step + " " + whom(op) + " " +
+         answer(op) + "." +
+         (is_late ? " The read began at " + to_seconds_text(op.invoked) + "." : "");
 }
 
 void put_reads(Page& page, const RunRecord& record) {

@@ -1,12 +1,23 @@
 // Reports: run records in, text out. They read nothing else.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "model/run_record.hpp"
 
 namespace rejoin::reports {
+
+// A change of settings that the report suggests against a failure.
+struct SuggestedCure {
+  enum class Kind : std::uint8_t { other_repair, no_repair, wait_for_pass, settings };
+  Kind kind{};
+  std::string sync{};   // Unless this is empty, it replaces --sync.
+  std::string flags{};  // These end the command, each with a space before it.
+  bool is_untried = false;
+};
 
 struct TextOptions {
   bool colour = false;  // ANSI, for a terminal
@@ -15,9 +26,9 @@ struct TextOptions {
   // file, each with a space before it, without --sync; and --sync, if it was given.
   std::string flags;
   std::string sync_flag;
-  std::string other_sync;  // another mechanism that is worth trying on this scenario
-  bool none_runs = true;   // the same events without any mechanism: a scenario that is not refused
-  std::string other_flags{};  // that `other_sync` needs
+  std::optional<SuggestedCure> cure{};
+  bool none_runs = true;     // The scenario also loads with `--sync none`.
+  bool expectations = true;  // If this is false, `flags` has --no-expect.
 };
 
 // The default report, in at most `rows` lines: the verdict, its cause, warnings, the timeline, the

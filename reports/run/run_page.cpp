@@ -11,6 +11,7 @@
 #include "reports/diagram.hpp"
 #include "reports/json.hpp"
 #include "reports/metric.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/run/transactions.hpp"
 #include "reports/run/units.hpp"
 #include "reports/scope.hpp"
@@ -396,6 +397,13 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
   const Strings strings(events, marks, limits.text_bytes);
   const std::set<Key> keys = chosen_keys(record, events, limits);
   Json out = with_room(head_json(record, options));
+  const std::vector<RunFailure> failures = ordered_failures(record);
+  for (auto& [id, read] : events.stale_reads) read.why = cause_of_read(failures, id, read.why);
+  for (const RunFailure& each : failures) {
+    if (each.cause.empty()) continue;
+    out["causes"].push_back(
+        {{"failure", each.name}, {"symptom", each.symptom()}, {"text", each.cause}});
+  }
   out["hosts"] = events.hosts;
   out["nodeCount"] = events.nodes;
   out["labels"] = labels_json(record);
@@ -420,7 +428,7 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
   out["hidden"] = {{"messages", events.hidden.messages},
                    {"facts", events.hidden.facts},
                    {"operations", record.history.size() - transactions - out["operations"].size()},
-                   {"violations", record.violations.size() - out["violations"].size()},
+                   {"violations", violation_count(record) - out["violations"].size()},
                    {"spans", events.hidden.spans},
                    {"ghosts", events.hidden.ghosts}};
   if (transactions != 0) {

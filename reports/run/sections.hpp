@@ -12,16 +12,17 @@ namespace rejoin::reports {
 
 // `FAIL`, and its colour.
 [[nodiscard]] Cell verdict_cell(Verdict verdict);
-// `PASS t0-t5, seed 1: ...`.
-[[nodiscard]] Cell verdict_line(const RunRecord& record);
-[[nodiscard]] Cell verdict_line(const std::vector<RunRecord>& trials);
+// `PASS t0-t5, seed 1: ...`. The remark goes before the colon.
+[[nodiscard]] Cell verdict_line(const RunRecord& record, std::string_view remark = "");
+[[nodiscard]] Cell verdict_line(const std::vector<RunRecord>& trials, std::string_view remark = "");
 [[nodiscard]] std::string digest_line(const std::vector<RunRecord>& trials);
 
 void put_timeline(Page& page, const RunRecord& record);
+using ShownCauses = std::vector<const FailureCause*>;
 // The steps around the failure that fit into `rows` lines. The table of a run that did not pass has
-// its halts and the steps that `why` names, even if they do not fit.
+// its halts, its symptom and the events that the causes name, even if they do not fit.
 [[nodiscard]] std::string timeline_excerpt(const RunRecord& record, const TextOptions& options,
-                                           const std::string& why, std::size_t rows);
+                                           const ShownCauses& causes, std::size_t rows);
 
 void put_reads(Page& page, const RunRecord& record);
 [[nodiscard]] bool is_wrong(const ReadRecord& read);

@@ -10,6 +10,7 @@
 #include "reports/metric.hpp"
 #include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/run/transactions.hpp"
@@ -27,24 +28,17 @@ constexpr std::size_t kNamesInSummary = 12;
 constexpr std::size_t kRowsForPass = 6;  // of one file among several
 constexpr std::size_t kRowsForFailure = 12;
 
-// The first trial that did not pass, or else the first one.
-const RunRecord& featured_trial(const std::vector<RunRecord>& trials) {
-  const auto ordered = in_seed_order(trials);
-  const auto failed = std::ranges::find_if(
-      ordered, [](const RunRecord* trial) { return trial->verdict != Verdict::pass; });
-  return failed == ordered.end() ? *ordered.front() : **failed;
-}
-
 // The top of the first stack, or else the start of a sanitizer's report, or else the last output.
 std::vector<std::string> crash_excerpt(const Violation& violation) {
   const std::vector<std::string>& all = violation.evidence;
   const bool is_report = violation.code == "sanitizer-report";
   std::vector<std::string> frames;
-  for (const std::string& line : all) {
-    const bool is_frame = line.find(fmt::format(" #{} ", frames.size())) != std::string::npos &&
-                          (is_report || line.find(": wrote: ") == std::string::npos);
-    if (frames.size() == kFramesInSummary || (!is_frame && !frames.empty())) break;
-    if (is_frame) frames.push_back(line);
+  std::size_t next_line = 0;
+  for (const EvidenceItem& item : violation.evidence_items) {
+    if (item.kind != EvidenceItem::Kind::stack_frame || item.line >= all.size()) continue;
+    if (frames.size() == kFramesInSummary || (!frames.empty() && item.line != next_line)) break;
+    frames.push_back(all[item.line]);
+    next_line = item.line + 1;
   }
   if (!frames.empty()) return frames;
   const auto count = static_cast<std::ptrdiff_t>(
@@ -53,77 +47,121 @@ std::vector<std::string> crash_excerpt(const Violation& violation) {
   return {first, first + count};
 }
 
-// Returns the causes that it has added.
-std::string add_causes(Screen& screen, const std::vector<RunRecord>& trials,
+// Returns the wrong read of a step whose sentence can stand for the violation, or null.
+const ReadRecord* read_behind(const RunRecord& record, const Violation& violation) {
+  const auto id = violation.fields.find("read");
+  if (id == violation.fields.end() || violation.invariant == "linearizable") return nullptr;
+  const auto read = std::ranges::find_if(record.reads, [&id](const ReadRecord& each) {
+    return is_wrong(each) && to_name(each.operation.id) == id->second;
+  });
+  return read == record.reads.end() ? nullptr : &*read;
+}
+
+// Writes the failures of one run, with each cause directly below its symptom.
+class FailureList {
+ public:
+  FailureList(Screen& screen, const RunRecord& record, const Screen::Style& style)
+      : screen_(screen), record_(record), style_(style), failures_(ordered_failures(record)) {}
+
+  ShownCauses write(bool with_edges) {
+    const bool has_unexpected = !std::ranges::all_of(record_.violations, &Violation::expected);
+    if (!has_unexpected) {
+      add_misses(/*follows_verdict=*/true);
+      add_tolerated_read();
+    }
+    const ViolationGroups groups = by_invariant(record_.violations);
+    for (const RunFailure& failure : failures_) {
+      const auto group = groups.find({!has_unexpected, failure.name});
+      if (group != groups.end()) add_violations(failure, group->second, with_edges);
+    }
+    const auto is_at_end = [](const Violation& each) {
+      return !each.expected && each.fields.contains("waited_ns");
+    };
+    if (std::ranges::any_of(record_.violations, is_at_end))
+      screen_.add("Recovery: " + record_.recovery + ".", style_);
+    if (has_unexpected) add_misses(/*follows_verdict=*/false);
+    return shown_;
+  }
+
+ private:
+  // Several failures often have one cause.
+  void add_why(const std::string& text, const FailureCause* details) {
+    if (text.empty() || !said_.insert(text).second) return;
+    screen_.add("Why: " + text + ".", style_);
+    if (details != nullptr) shown_.push_back(details);
+    has_evidence_ |= details == nullptr || !details->links.empty();
+  }
+
+  void add_misses(bool follows_verdict) {
+    for (const RunFailure& each : failures_) {
+      if (each.violation != nullptr) continue;
+      if (each.name != record_.verdict_says) {
+        screen_.add("Missed expectation: " + each.name, style_);
+      } else if (!follows_verdict && !each.cause.empty() && !said_.contains(each.cause)) {
+        screen_.add("Verdict: " + each.name, style_);
+      }
+      add_why(each.cause, each.details);
+    }
+  }
+
+  // The scenario expects this read to be wrong, or does not check it.
+  void add_tolerated_read() {
+    const auto read = first_wrong_read(record_);
+    if (read == record_.reads.end()) return;
+    reads_.insert(&*read);
+    const std::string prefix =
+        record_.violations.empty() ? "This stale read violates no checked invariant. " : "";
+    screen_.add(prefix + read_sentence(*read), style_);
+    add_why(cause_of_read(failures_, read->operation.id, read->why), nullptr);
+  }
+
+  void add_violations(const RunFailure& failure, const std::vector<const Violation*>& violations,
+                      bool with_edges) {
+    const Violation& first = *violations.front();
+    const ReadRecord* const read = read_behind(record_, first);
+    if (read != nullptr && !reads_.insert(read).second) return;
+    // The verdict names every invariant, so the later ones may give way to the steps of the cause.
+    Screen::Style own = style_;
+    own.is_detail |= ++listed_ > 2 && has_evidence_ && style_.indent == 0 && !shown_.empty();
+    screen_.add(read != nullptr ? read_sentence(*read) : cause_sentence(violations), own);
+    for (const std::string& line : cycle_lines(first.diagram)) {
+      if (with_edges) screen_.add(line, {.indent = 2});
+    }
+    if (first.invariant == "programs-behave") {
+      for (const std::string& line : crash_excerpt(first))
+        screen_.add(line, {.paint = Paint::dim, .indent = 2, .is_detail = true});
+    }
+    // This violation may have the evidence that the previous one lacks.
+    const bool has_links = failure.details != nullptr && !failure.details->links.empty();
+    if (said_.empty() || (!has_evidence_ && has_links))
+      add_why(failure.cause.empty() && read != nullptr ? read->why : failure.cause,
+              failure.details);
+  }
+
+  Screen& screen_;
+  const RunRecord& record_;
+  Screen::Style style_;
+  std::vector<RunFailure> failures_;
+  std::set<std::string> said_;
+  std::set<const ReadRecord*> reads_;
+  ShownCauses shown_;
+  std::size_t listed_ = 0;
+  bool has_evidence_ = false;
+};
+
+ShownCauses add_causes(Screen& screen, const std::vector<RunRecord>& trials,
                        const Screen::Style& style, bool with_edges = false) {
   const RunRecord& record = featured_trial(trials);
   if (trials.size() > 1 && (record.verdict != Verdict::pass || !record.violations.empty())) {
     screen.add(fmt::format("Seed {}: {}", record.seed, verdict_sentence(record)), style);
   }
-  const ViolationGroups groups = by_invariant(record.violations);
-  const bool unexpected = !groups.empty() && !groups.begin()->first.first;
-  const auto read = first_wrong_read(record);
-  const auto is_of_read = [&](const Violation& violation) {
-    const auto id = violation.fields.find("read");
-    return read != record.reads.end() && id != violation.fields.end() &&
-           id->second == to_name(read->operation.id) && violation.invariant != "linearizable";
-  };
-  const auto by_read = std::ranges::find_if(
-      record.violations, [&](const Violation& each) { return !each.expected && is_of_read(each); });
-  std::vector<std::string> said;  // Several failures often have one cause.
-  if (read != record.reads.end() && (by_read != record.violations.end() || !unexpected)) {
-    const std::string prefix =
-        groups.empty() ? "This stale read violates no checked invariant. " : "";
-    screen.add(prefix + read_sentence(*read), style);
-    const bool has_cause =
-        by_read != record.violations.end() && record.causes.contains(by_read->invariant);
-    const std::string& cause = has_cause ? record.causes.at(by_read->invariant) : read->why;
-    // The cause may be about an earlier read. Its last sentence says what reruns have confirmed.
-    const std::size_t last = record.faults.empty() ? std::string::npos : cause.rfind(". ");
-    said.push_back(cause.starts_with(read->why) || !record.shows_keys
-                       ? cause
-                       : read->why + cause.substr(std::min(last, cause.size())));
-    if (!said.back().empty()) screen.add("Why: " + said.back() + ".", style);
-  }
-  std::size_t listed = 0;
-  const auto add_why = [&](const std::string& failure) {
-    const auto why = record.causes.find(failure);
-    if (why == record.causes.end() || std::ranges::count(said, why->second) != 0) return;
-    screen.add("Why: " + said.emplace_back(why->second) + ".", style);
-  };
-  for (const auto& [group, violations] : groups) {
-    const Violation& first = *violations.front();
-    if (group.first == unexpected || is_of_read(first)) continue;
-    // The verdict names every invariant, so the later ones may give way to the steps of the cause.
-    Screen::Style own = style;
-    own.is_detail |= style.indent == 0 && !record.confirmed.empty() && ++listed > 2;
-    screen.add(cause_sentence(violations), own);
-    for (const std::string& line : cycle_lines(first.diagram)) {
-      if (with_edges) screen.add(line, {.indent = 2});
-    }
-    if (first.invariant == "programs-behave") {
-      for (const std::string& line : crash_excerpt(first))
-        screen.add(line, {.paint = Paint::dim, .indent = 2, .is_detail = true});
-    }
-    // The next violation may have the evidence that this one lacks.
-    if (said.empty() || said.back().starts_with("reruns ")) add_why(first.invariant);
-  }
-  const auto is_at_end = [](const Violation& each) {
-    return !each.expected && each.fields.contains("waited_ns");
-  };
-  if (std::ranges::any_of(record.violations, is_at_end))
-    screen.add("Recovery: " + record.recovery + ".", style);
-  for (const std::string& missed : record.unmet) {
-    if (missed != record.verdict_says) screen.add("Missed expectation: " + missed, style);
-    add_why(missed);
-  }
-  add_why(record.verdict_says);
+  ShownCauses shown = FailureList(screen, record, style).write(with_edges);
   for (const std::string& missed :
        trials.size() > 1 ? measured_misses(trials) : std::vector<std::string>()) {
     if (trials.front().causes.contains(missed))
       screen.add("Why: " + trials.front().causes.at(missed) + ".", style);
   }
-  return join(said, ". ");
+  return shown;
 }
 
 // The settings of a Maelstrom run, and the measurements that Maelstrom reports.
@@ -166,26 +204,39 @@ std::vector<std::string> omissions_of_run(const VerdictScope& scope) {
   });
 }
 
+// Returns the first warning of each kind, and the number of different warnings of that kind.
+std::vector<std::pair<Diagnosis, std::size_t>> warnings_by_kind(
+    const std::vector<RunRecord>& trials) {
+  std::vector<std::pair<Diagnosis, std::size_t>> out;
+  std::map<std::pair<std::string, std::string>, std::size_t> indexes;
+  std::set<std::string> seen;
+  for (const RunRecord& trial : trials) {
+    std::map<std::string, std::size_t> occurrences;
+    for (const std::string& text : trial.warnings) {
+      const Diagnosis warning = trial.diagnosis_of(text);
+      // A run repeats some warnings for each subject. The others are alike only across trials.
+      const bool has_subject = std::ranges::any_of(
+          std::array{"step", "node", "client", "condition"},
+          [&warning](const char* field) { return warning.fields.contains(field); });
+      const std::string variant =
+          has_subject ? warning.field("condition") : std::to_string(++occurrences[warning.code]);
+      if (!seen.insert(text).second) continue;
+      const auto [index, is_new] = indexes.try_emplace({warning.code, variant}, out.size());
+      if (is_new) out.emplace_back(warning, 0);
+      ++out[index->second].second;
+    }
+  }
+  return out;
+}
+
 // Everything that limits the meaning of a PASS.
 std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   const TrialSums sums = sums_of(trials);
-  std::map<std::string, std::uint64_t> effective;        // steps, by fault
-  std::vector<std::pair<Diagnosis, std::size_t>> kinds;  // a warning, and how many end like it
-  std::map<std::string, std::size_t> by_ending;
-  std::set<std::string> seen;
+  std::map<std::string, std::uint64_t> effective;  // steps, by fault
   for (const RunRecord& trial : trials) {
-    for (const FaultTotal& total : fault_totals(trial)) {
-      effective[total.fault] += total.effective;
-    }
-    for (const std::string& warning : trial.warnings) {
-      if (!seen.insert(warning).second) continue;
-      constexpr std::size_t kEnding = 24;  // the label and the fault come first, and differ
-      const auto ending = warning.substr(warning.size() - std::min(warning.size(), kEnding));
-      const auto [kind, is_new] = by_ending.try_emplace(ending, kinds.size());
-      if (is_new) kinds.emplace_back(trial.diagnosis_of(warning), 0);
-      ++kinds[kind->second].second;
-    }
+    for (const FaultTotal& total : fault_totals(trial)) effective[total.fault] += total.effective;
   }
+  auto kinds = warnings_by_kind(trials);
   // Nondeterminism puts everything else in doubt.
   std::ranges::stable_partition(
       kinds, [](const auto& kind) { return kind.first.code == kReplayMayDiffer; });
@@ -195,10 +246,9 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   out.insert(out.begin(), omissions.begin(), omissions.end());
   for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
     // A short reason names a setting, and stays. The whole list of conditions is for -v.
-    if (warning.code == "condition-unmet" &&
-        warning.says.find("would require") != std::string::npos) {
-      out.push_back("Warning: " + warning.says.substr(0, warning.says.find(", because")) +
-                    " (-v says why).");
+    if (warning.code == "condition-unmet" && warning.fields.contains("requires")) {
+      out.push_back(fmt::format("Warning: {} does not guarantee {} in this run (-v says why).",
+                                warning.field("guarantor"), warning.field("invariant")));
       continue;
     }
     out.push_back(count == 1 ? "Warning: " + warning.says
@@ -225,8 +275,7 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
     if (warning.code != "fault-without-effect" && warning.code != "fault-without-target") continue;
     for (const FaultRecord& fault : trials.front().faults) {
-      if (trials.size() == 1 && warning.says.starts_with(fault.label + ": "))
-        effective.erase(fault.fault);
+      if (trials.size() == 1 && warning.field("step") == fault.label) effective.erase(fault.fault);
     }
   }
   add_zeros("Faults that had no effect", effective);
@@ -237,9 +286,9 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
 
 std::string cause_sentence(const std::vector<const Violation*>& violations) {
   const Violation& first = *violations.front();
-  if (first.says.starts_with("Not linearizable")) return first.says + ".";
+  if (first.invariant == "linearizable") return first.says + ".";
   const std::string others =
-      violations.size() == 1 ? "" : " (first of " + grouped(violations.size()) + ")";
+      violations.size() == 1 ? "" : " (first of " + grouped(violation_count(violations)) + ")";
   return first.invariant + others + ": " + first.says;
 }
 
@@ -250,11 +299,11 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
   const Cell verdict = verdict_line(trials);
   const std::vector<std::string> caveats = caveats_of(trials);
   const std::string checked = checked_text(trials);
-  std::string why;
+  ShownCauses causes;
   const auto make_head = [&](bool with_edges) {
     Screen out(options.width, options.colour);
     out.add(verdict.text, {.paint = verdict.paint});
-    why = add_causes(out, trials, {}, with_edges);
+    causes = add_causes(out, trials, {}, with_edges);
     add_maelstrom_lines(out, record);
     if (!checked.empty()) out.add(checked, {.is_detail = true});
     for (const std::string& caveat : caveats) out.add(caveat, {.paint = Paint::warn});
@@ -286,11 +335,11 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
     head = std::move(whole);
   } else {
     const std::string named =
-        has_timeline && !record.confirmed.empty() ? timeline_excerpt(record, options, why, 0) : "";
+        has_timeline && !causes.empty() ? timeline_excerpt(record, options, causes, 0) : "";
     head.fit(without(rows, named.empty() ? 0 : rows_on_screen(named, options.width) + 1));
   }
   const std::string timeline =
-      has_timeline ? timeline_excerpt(record, options, why, without(rows, head.rows() + 1)) : "";
+      has_timeline ? timeline_excerpt(record, options, causes, without(rows, head.rows() + 1)) : "";
   return head.text() + (timeline.empty() ? "" : "\n" + timeline) + tail;
 }
 
@@ -298,7 +347,6 @@ FileSummaries::FileSummaries(std::size_t files, std::size_t rows)
     : spare_(rows - std::min(rows, 2 * files)) {}
 
 std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextOptions& options) {
-  Cell verdict = verdict_line(trials);
   const std::vector<std::string> caveats = caveats_of(trials);
   // There may be no room for the warnings themselves.
   const TrialSums sums = sums_of(trials);
@@ -306,8 +354,8 @@ std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextO
       !ScopeReport{sums.judged, sums.scope, trials.size()}.gaps().empty() ||
       !omissions_of_run(sums.scope).empty() ||
       std::ranges::any_of(trials, [](const RunRecord& each) { return !each.warnings.empty(); });
-  if (!caveats.empty())
-    verdict.text.insert(verdict.text.find(": "), warns ? " (with warnings)" : " (with notes)");
+  const char* const remark = warns ? " (with warnings)" : " (with notes)";
+  const Cell verdict = verdict_line(trials, caveats.empty() ? "" : remark);
   Screen screen(options.width, options.colour);
   screen.add(verdict.text, {.paint = verdict.paint});
   const bool passed = worst_verdict(trials) == Verdict::pass;

@@ -9,6 +9,7 @@
 #include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
@@ -61,7 +62,14 @@ void put_violation(Page& page, const Violation& violation, std::set<std::string>
 
 void put_more(Page& page, const std::vector<const Violation*>& more) {
   std::map<NodeId, std::vector<std::string>> by_node;
-  for (const Violation* violation : more) by_node[violation->node].push_back(violation->key);
+  std::uint64_t unlisted = 0;
+  for (const Violation* violation : more) {
+    if (const std::uint64_t count = violation_count(*violation); count > 1) {
+      unlisted += count;
+    } else {
+      by_node[violation->node].push_back(violation->key);
+    }
+  }
   for (auto& [node, keys] : by_node) {
     const std::size_t count = keys.size();
     std::erase(keys, "");
@@ -70,6 +78,7 @@ void put_more(Page& page, const std::vector<const Violation*>& more) {
                     keys.empty() ? "" : ": ", name_ranges(keys)),
         4, 6);
   }
+  if (unlisted != 0) page.paragraph(grouped(unlisted) + " more, which were only counted", 4, 6);
 }
 
 void put_list(Page& page, std::string_view title, const std::vector<std::string>& lines,
@@ -124,7 +133,7 @@ Cell invariant_outcome(const RunRecord& record, const std::string& invariant,
   for (const bool expected : {false, true}) {
     const auto found = groups.find({expected, invariant});
     if (found == groups.end()) continue;
-    return {counted(found->second.size(), "violation") + (expected ? ", expected" : ""),
+    return {counted(violation_count(found->second), "violation") + (expected ? ", expected" : ""),
             expected ? Paint::warn : Paint::bad};
   }
   if (record.scope.undecided.contains(invariant)) return {"undecided", Paint::warn};
@@ -153,26 +162,33 @@ std::string trace_filter(const RunRecord& record) {
 
 void put_violations(Page& page, const RunRecord& record) {
   if (record.violations.empty()) return;
-  const auto expected =
-      static_cast<std::uint64_t>(std::ranges::count(record.violations, true, &Violation::expected));
+  std::uint64_t expected = 0;
+  for (const Violation& each : record.violations)
+    expected += each.expected ? violation_count(each) : 0;
+  const auto read = first_wrong_read(record);
+  const std::string cause_above =
+      read == record.reads.end()
+          ? ""
+          : cause_of_read(ordered_failures(record), read->operation.id, read->why);
   std::set<std::string> told;
-  const std::uint64_t all = record.violations.size();
+  const std::uint64_t all = violation_count(record);
   page.section(counted(all, "violation") + (expected == all ? ", expected by the scenario"
                                             : expected == 0
                                                 ? ""
                                                 : ", " + grouped(expected) + " of them expected"));
   for (const auto& [group, violations] : by_invariant(record.violations)) {
-    page.paragraph(fmt::format("{}: {}{}", group.second, counted(violations.size(), "time"),
-                               group.first ? ", expected" : ", UNEXPECTED"),
-                   2, 4, group.first ? Paint::warn : Paint::bad);
+    page.paragraph(
+        fmt::format("{}: {}{}", group.second, counted(violation_count(violations), "time"),
+                    group.first ? ", expected" : ", UNEXPECTED"),
+        2, 4, group.first ? Paint::warn : Paint::bad);
     const std::size_t shown =
         violations.size() <= kViolationsShown + 1 ? violations.size() : kViolationsShown;
-    for (std::size_t i = 0; i < shown; ++i) put_violation(page, *violations[i], told);
-    put_more(page, {violations.begin() + static_cast<std::ptrdiff_t>(shown), violations.end()});
+    put_violation(page, *violations.front(), told);
     const auto why = record.causes.find(group.second);
-    if (why != record.causes.end() &&
-        std::ranges::count(record.reads, why->second, &ReadRecord::why) == 0)
+    if (why != record.causes.end() && why->second != cause_above)
       page.paragraph("Why: " + why->second + ".", 4, 4);
+    for (std::size_t i = 1; i < shown; ++i) put_violation(page, *violations[i], told);
+    put_more(page, {violations.begin() + static_cast<std::ptrdiff_t>(shown), violations.end()});
   }
 }
 
@@ -235,6 +251,39 @@ void put_faults(Page& page, const RunRecord& record) {
   page.paragraph("\"1 of 3\" means that 1 of 3 steps had an effect.", 2, 2, Paint::dim);
 }
 
+NextCommand cure_command(const RunRecord& record, const TextOptions& options,
+                         const SuggestedCure& cure) {
+  const std::string sync_flag = cure.sync.empty() ? options.sync_flag : " --sync " + cure.sync;
+  NextCommand out{command_of(record, options, sync_flag) + cure.flags};
+  switch (cure.kind) {
+    case SuggestedCure::Kind::other_repair:
+      out.purpose = fmt::format(
+          "Run the same events with repair. For its guarantees, see `{} list mechanism {}`.",
+          program_words(), cure.sync);
+      out.label = record.sync == "none" ? "with repair" : "other repair";
+      break;
+    case SuggestedCure::Kind::no_repair:
+      out.purpose = "Run the same events without repair.";
+      out.label = "no repair";
+      break;
+    case SuggestedCure::Kind::wait_for_pass:
+      out.purpose = "Wait until periodic passes have compared all replicas.";
+      out.label = "wait for the pass";
+      break;
+    case SuggestedCure::Kind::settings:
+      out.purpose = "Run the same events with other settings.";
+      out.label = cure.is_untried ? "other settings" : "passes with";
+      break;
+  }
+  if (cure.is_untried) {
+    out.purpose += " This has not been tried, because a rerun would take long.";
+    out.label += ", untried";
+  } else if (record.verdict != Verdict::pass) {
+    out.purpose += " This seed then passes.";
+  }
+  return out;
+}
+
 std::vector<NextCommand> next_commands(const RunRecord& record, const TextOptions& options) {
   if (record.file.empty()) return {};
   std::vector<NextCommand> all = suggestions(record, options);
@@ -270,10 +319,10 @@ Cell verdict_cell(Verdict verdict) {
   return {name, verdict == Verdict::fail ? Paint::bad : Paint::warn};
 }
 
-Cell verdict_line(const RunRecord& record) {
+Cell verdict_line(const RunRecord& record, std::string_view remark) {
   Cell out = verdict_cell(record.verdict);
-  out.text +=
-      fmt::format(" {}, seed {}: {}", record.scenario, record.seed, verdict_sentence(record));
+  out.text += fmt::format(" {}, seed {}{}: {}", record.scenario, record.seed, remark,
+                          verdict_sentence(record));
   return out;
 }
 
@@ -289,25 +338,15 @@ std::string command_of(const RunRecord& record, const TextOptions& options,
 }
 
 std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions& options) {
-  const auto with_sync = [&](const std::string& sync) {
-    const std::string command = command_of(record, options, " --sync " + sync);
-    return command.find(" --no-expect") == std::string::npos ? command + " --no-expect" : command;
-  };
   std::vector<NextCommand> out;
-  if (record.verdict != Verdict::pass && !record.settings_to_await_pass.empty()) {
-    out.push_back({command_of(record, options, options.sync_flag) + " --set " +
-                       join(record.settings_to_await_pass, " --set "),
-                   "Wait until periodic passes have compared all replicas.", "wait for the pass"});
-  }
-  if (!options.other_sync.empty()) {
-    out.push_back({with_sync(options.other_sync) + options.other_flags,
-                   fmt::format("Run the same events with repair. For its guarantees, see `{} list "
-                               "mechanism {}`.",
-                               program_words(), options.other_sync),
-                   record.sync == "none" ? "with repair" : "other repair"});
-  } else if (record.system.empty() && record.sync != "none" && options.none_runs &&
-             record.replicate.empty()) {
-    out.push_back({with_sync("none"), "Run the same events without repair.", "no repair"});
+  if (options.cure) {
+    out.push_back(cure_command(record, options, *options.cure));
+  } else if (record.verdict == Verdict::pass && record.violations.empty() && options.none_runs &&
+             record.system.empty() && record.sync != "none" && record.replicate.empty()) {
+    // There is nothing to cure. This experiment shows what the repair has prevented.
+    out.push_back(cure_command(
+        record, options,
+        {SuggestedCure::Kind::no_repair, "none", options.expectations ? " --no-expect" : ""}));
   }
   const std::string again = command_of(record, options, options.sync_flag);
   const std::string filter = trace_filter(record);

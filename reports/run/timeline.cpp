@@ -6,6 +6,7 @@
 #include <numeric>
 #include <set>
 
+#include "reports/cause/text.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/terminal/spark.hpp"
 #include "reports/values.hpp"
@@ -16,6 +17,7 @@ namespace {
 
 // With more nodes the table summarizes them, and names those that are down or behind.
 constexpr std::size_t kNodeColumnsMax = 6;
+constexpr std::size_t kStepColumns = 3;  // the label, the time and the event
 
 // Parentheses tell an incident from a step, whatever its label.
 std::vector<Transition> timeline_rows(const RunRecord& record) {
@@ -223,7 +225,7 @@ Table timeline_table(const RunRecord& record) {
 }
 
 // The last step that fired before the failure showed, or else the last step of all.
-std::ptrdiff_t focus_of(const RunRecord& record) {
+std::ptrdiff_t focus_of(const RunRecord& record, const ShownCauses& causes) {
   MonotonicTime at = MonotonicTime::max();
   const ViolationGroups groups = by_invariant(record.violations);
   const auto read = first_wrong_read(record);
@@ -231,42 +233,135 @@ std::ptrdiff_t focus_of(const RunRecord& record) {
   if (!groups.empty() && (read == record.reads.end() || !groups.begin()->first.first)) {
     at = groups.begin()->second.front()->at;
   }
+  if (!causes.empty()) at = causes.front()->symptom.at;
   const auto is_earlier = [at](const Transition& step) { return step.at <= at; };
   return std::max<std::ptrdiff_t>(std::ranges::count_if(timeline_rows(record), is_earlier) - 1, 0);
 }
 
-bool names_step(const std::string& why, const Transition& step) {
-  const auto is_followed_by = [&](char next) {
-    return (why + ".").find("step " + step.label + next) != std::string::npos;
-  };
-  return std::ranges::any_of(std::string_view(" ,.;)"), is_followed_by);
+bool names_node(const CauseLink& link, NodeId node) {
+  const Address address(node.value);
+  return std::ranges::count(link.hosts, address) + std::ranges::count(link.peers, address) != 0;
 }
 
-// Indexes of `steps`: the step of the failure, the steps that its cause names, the faults before
-// it, and the others. Within each group, those near the failure come first.
+// Whether the link refers to this incident, or to the start or the end of this fault.
+bool cites_row(const RunRecord& record, const CauseLink& link, const Transition& row) {
+  const auto is_named = [&link](NodeId node) { return names_node(link, node); };
+  const auto is_within = [&](Duration margin) {
+    return (link.at && std::chrono::abs(*link.at - row.at) < margin) ||
+           (link.until && std::chrono::abs(*link.until - row.at) < margin);
+  };
+  // The failovers of one second share a row.
+  if (!row.subjects.empty()) return is_within(1s) && std::ranges::any_of(row.subjects, is_named);
+  return is_within(1ms) && std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+           const bool is_its_row = row.label == fault.label ||
+                                   (row.at == fault.until && row.label.starts_with(fault.label));
+           return is_its_row && (fault.nodes.empty() || std::ranges::any_of(fault.nodes, is_named));
+         });
+}
+
+// Returns the indexes of the halts, of the symptom, and of the events that the causes name.
+std::set<std::size_t> essential_rows(const RunRecord& record, const std::vector<Transition>& rows,
+                                     const ShownCauses& causes) {
+  std::set<std::string> labels;
+  bool has_read = false;
+  for (const FailureCause* cause : causes) {
+    for (std::string& label : named_steps(*cause)) labels.insert(std::move(label));
+    if (!cause->symptom.request) continue;
+    labels.insert(cause->symptom.request->step);
+    has_read |= cause->symptom.request->kind == OperationKind::read;
+  }
+  // A checker notices a lost write by itself, but the user sees it in a read.
+  const auto read = first_wrong_read(record);
+  if (!has_read && read != record.reads.end()) labels.insert(read->operation.label);
+  std::set<std::size_t> out;
+  std::set<std::string> halts;  // A node that is restarted may halt in the same way many times.
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const Transition& row = rows[i];
+    const auto cites = [&](const CauseLink& link) { return cites_row(record, link, row); };
+    if (labels.erase(row.label) != 0 || (row.label == "(halt)" && halts.insert(row.what).second))
+      out.insert(i);
+    for (const FailureCause* cause : causes) {
+      if (std::ranges::any_of(cause->links, cites)) out.insert(i);
+    }
+  }
+  return out;
+}
+
+// Indexes of `steps`: the step of the failure, the essential ones, the faults before the failure,
+// and the others. Within each group, those near the failure come first.
 std::vector<std::size_t> steps_by_relevance(const RunRecord& record,
                                             const std::vector<Transition>& steps,
-                                            const std::string& why) {
-  const auto focus = static_cast<std::size_t>(focus_of(record));
+                                            const std::set<std::size_t>& essential,
+                                            std::size_t focus) {
   std::vector<std::size_t> order(steps.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   // Causes precede a failure, so about three quarters of the steps shown do.
   std::ranges::stable_sort(
       order, {}, [focus](std::size_t i) { return i <= focus ? focus - i : 3 * (i - focus); });
   std::set<std::string> faults;
-  for (const auto& fault : record.faults) faults.insert(fault.label);
-  std::set<std::string> named;  // of the rows with one label, only the nearest counts
-  std::vector<int> groups(steps.size(), 2);
-  for (const std::size_t i : order) {
-    if (i > focus || (why.empty() && record.violations.empty())) continue;
-    const Transition& step = steps[i];
-    const bool is_named =
-        names_step(why, step) || why.find(" " + to_seconds_text(step.at)) != std::string::npos;
-    if (faults.contains(step.label)) groups[i] = 1;
-    if (i == focus || (is_named && named.insert(step.label).second)) groups[i] = 0;
+  if (!essential.empty() || !record.violations.empty()) {
+    for (const FaultRecord& fault : record.faults) faults.insert(fault.label);
   }
-  std::ranges::stable_sort(order, {}, [&groups](std::size_t i) { return groups[i]; });
-  return order;
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) {
+    if (i == focus || essential.contains(i)) return 0;
+    return i < focus && faults.contains(steps[i].label) ? 1 : 2;
+  });
+  // This many rows are enough to show that an incident repeats, and how often.
+  constexpr int kRepeatsMax = 3;
+  std::map<std::pair<std::string, NodeId>, int> repeats;
+  std::vector<std::size_t> out;
+  for (const std::size_t i : order) {
+    const Transition& row = steps[i];
+    if (row.subjects.empty() || ++repeats[{row.label, row.subjects.front()}] <= kRepeatsMax)
+      out.push_back(i);
+  }
+  return out;
+}
+
+// Returns the names of the nodes that the causes mention, or else of those that ever hold data.
+std::set<std::string> essential_nodes(const std::vector<Transition>& rows,
+                                      const ShownCauses& causes) {
+  std::map<NodeId, bool> has_data;
+  for (const Transition& row : rows) {
+    for (const NodeSnapshot& node : row.nodes)
+      has_data[node.node] |= node.keys != 0 || is_behind(node);
+  }
+  std::set<std::string> named;
+  std::set<std::string> holders;
+  for (const auto& each : has_data) {
+    const auto names = [&each](const CauseLink& link) { return names_node(link, each.first); };
+    if (each.second) holders.insert(to_name(each.first));
+    for (const FailureCause* cause : causes) {
+      if (std::ranges::any_of(cause->links, names)) named.insert(to_name(each.first));
+    }
+  }
+  return named.empty() ? holders : named;
+}
+
+// Removes the other nodes from the table, and from the rows that its legend is made of.
+void keep_nodes(const std::set<std::string>& names, Table& table, std::vector<Transition>& rows) {
+  for (std::size_t column = table.columns.size(); column-- > kStepColumns;) {
+    if (names.contains(table.columns[column].title)) continue;
+    const auto offset = static_cast<std::ptrdiff_t>(column);
+    table.columns.erase(table.columns.begin() + offset);
+    for (std::vector<Cell>& cells : table.rows) cells.erase(cells.begin() + offset);
+  }
+  for (Transition& row : rows) {
+    std::erase_if(row.nodes, [&names](const NodeSnapshot& node) {
+      return !names.contains(to_name(node.node));
+    });
+  }
+}
+
+std::string excerpt_title(const Table& shown, std::size_t all_rows, std::size_t all_nodes) {
+  std::vector<std::string> parts;
+  const std::size_t nodes = shown.columns.size() - kStepColumns;
+  if (shown.rows.size() != all_rows)
+    parts.push_back(fmt::format("{} of {}", counted(shown.rows.size(), "step"), all_rows));
+  if (nodes != all_nodes)
+    parts.push_back(nodes == 0 ? "without the columns of the nodes"
+                               : fmt::format("{} of {}", counted(nodes, "node"), all_nodes));
+  return parts.empty() ? "Timeline" : "Timeline (" + join(parts) + "; -v shows all)";
 }
 
 }  // namespace
@@ -280,7 +375,7 @@ void put_timeline(Page& page, const RunRecord& record) {
 }
 
 std::string timeline_excerpt(const RunRecord& record, const TextOptions& options,
-                             const std::string& why, std::size_t rows) {
+                             const ShownCauses& causes, std::size_t rows) {
   Table all = timeline_table(record);
   // The last column of a large table repeats the counts, and needs their room.
   if (is_large(record)) {
@@ -288,8 +383,8 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     drop_counts(all.columns);
     std::ranges::for_each(all.rows, drop_counts);
   }
-  const std::vector<Transition> steps = timeline_rows(record);
-  constexpr std::size_t kStepColumns = 3;  // the label, the time and the event
+  std::vector<Transition> steps = timeline_rows(record);
+  const std::size_t node_columns = all.columns.size() - kStepColumns;
   const auto render = [&](const std::set<std::size_t>& indexes) {
     Table table{all.columns};
     std::vector<Transition> shown;
@@ -299,31 +394,22 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
         cell.text = bounded_text(cell.text, 1, options.width / 2);
     }
     Page page(options.width, options.colour);
-    page.section(shown.size() == steps.size()
-                     ? "Timeline"
-                     : fmt::format("Timeline ({} of {}; -v shows all)",
-                                   counted(shown.size(), "step"), steps.size()));
+    page.section(excerpt_title(table, steps.size(), node_columns));
     page.table(table);
     if (all.columns.size() > kStepColumns) page.paragraph(legend(record, shown), 2, 2, Paint::dim);
     return page.take();
   };
-  std::vector<std::size_t> order = steps_by_relevance(record, steps, why);
+  std::set<std::size_t> chosen = essential_rows(record, steps, causes);
+  std::vector<std::size_t> order =
+      steps_by_relevance(record, steps, chosen, static_cast<std::size_t>(focus_of(record, causes)));
   order.resize(std::min(order.size(), rows));
-  std::set<std::size_t> chosen;
-  std::set<std::string> halts;  // A node that is restarted may halt in the same way many times.
-  for (std::size_t i = 0; record.verdict != Verdict::pass && i < steps.size(); ++i) {
-    if (names_step(why, steps[i]) ||
-        (steps[i].label == "(halt)" && halts.insert(steps[i].what).second))
-      chosen.insert(i);
-  }
+  if (record.verdict == Verdict::pass) chosen.clear();
   // The steps of the cause matter more than the state of the nodes.
-  if (!chosen.empty() && rows_on_screen(render(chosen), options.width) > rows) {
-    const auto drop_nodes = [](auto& cells) {
-      cells.erase(cells.begin() + kStepColumns, cells.end());
-    };
-    drop_nodes(all.columns);
-    std::ranges::for_each(all.rows, drop_nodes);
-  }
+  const auto is_too_long = [&] {
+    return !chosen.empty() && rows_on_screen(render(chosen), options.width) > rows;
+  };
+  if (is_too_long()) keep_nodes(essential_nodes(steps, causes), all, steps);
+  if (is_too_long()) keep_nodes({}, all, steps);
   for (const std::size_t i : order) {
     if (!chosen.insert(i).second) continue;
     if (rows_on_screen(render(chosen), options.width) > rows) chosen.erase(i);

@@ -9,6 +9,7 @@
 #include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/scope.hpp"
@@ -42,7 +43,7 @@ void put_violations(Page& page, const std::vector<const RunRecord*>& trials) {
   for (const RunRecord* trial : trials) {
     for (const Violation& violation : trial->violations) {
       Found& entry = found[{violation.expected, violation.invariant}];
-      ++entry.count;
+      entry.count += violation_count(violation);
       const std::string seed = std::to_string(trial->seed);
       if (entry.seeds.empty() || entry.seeds.back() != seed) entry.seeds.push_back(seed);
     }
@@ -116,22 +117,22 @@ void put_metrics(Page& page, const std::vector<RunRecord>& trials) {
 
 }  // namespace
 
-Cell verdict_line(const std::vector<RunRecord>& trials) {
+Cell verdict_line(const std::vector<RunRecord>& trials, std::string_view remark) {
   CHECK_THAT(!trials.empty());
-  if (trials.size() == 1) return verdict_line(trials.front());
+  if (trials.size() == 1) return verdict_line(trials.front(), remark);
   const std::vector<const RunRecord*> ordered = in_seed_order(trials);
   const std::int64_t passed = std::ranges::count(trials, Verdict::pass, &RunRecord::verdict);
   Cell out = verdict_cell(worst_verdict(trials));
   if (const auto misses = measured_misses(trials);
       !misses.empty() && passed == std::ssize(trials)) {
     out.text +=
-        fmt::format(" {}, seeds {}..{}: {}{}", trials.front().scenario, ordered.front()->seed,
-                    ordered.back()->seed, misses.front(),
+        fmt::format(" {}, seeds {}..{}{}: {}{}", trials.front().scenario, ordered.front()->seed,
+                    ordered.back()->seed, remark, misses.front(),
                     misses.size() == 1 ? "" : fmt::format(" (and {} more)", misses.size() - 1));
     return out;
   }
-  out.text += fmt::format(" {}, seeds {}..{}: {} of {} as expected", trials.front().scenario,
-                          ordered.front()->seed, ordered.back()->seed, grouped(passed),
+  out.text += fmt::format(" {}, seeds {}..{}{}: {} of {} as expected", trials.front().scenario,
+                          ordered.front()->seed, ordered.back()->seed, remark, grouped(passed),
                           counted(trials.size(), "trial"));
   return out;
 }
@@ -184,6 +185,10 @@ std::string text_report(const std::vector<RunRecord>& trials, const TextOptions&
     if (trial->verdict == Verdict::pass || trial->file.empty()) continue;
     page.section("First trial that did not pass");
     page.paragraph(fmt::format("seed {}: {}", trial->seed, trial->verdict_says), 2, 4, Paint::bad);
+    for (const RunFailure& each : explained_failures(*trial)) {
+      if (each.name != trial->verdict_says) page.paragraph(each.symptom(), 2, 4);
+      page.paragraph("Why: " + each.cause + ".", 2, 4);
+    }
     page.verbatim(trial_command(*trial, options), 2, Paint::strong);
     break;
   }

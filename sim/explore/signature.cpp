@@ -116,6 +116,19 @@ std::string sentence_of(const Signature& signature, const RunRecord& record) {
   return record.verdict_says;
 }
 
+ReportedCause reported_cause(const Signature& signature, const RunRecord& record) {
+  const Violation* const own = violation_of(signature, record);
+  const std::string name = own != nullptr ? own->invariant : sentence_of(signature, record);
+  if (!record.causes.contains(name)) return {};
+  ReportedCause out{.symptom = name, .text = record.causes.at(name)};
+  if (record.cause_details.contains(name)) out.details = record.cause_details.at(name);
+  if (own == nullptr) return out;
+  const Violation& first = *std::ranges::find(record.violations, name, &Violation::invariant);
+  out.symptom = first.says;
+  out.is_of_earlier_violation = &first != own;
+  return out;
+}
+
 Signature signature_of(const Violation& violation) {
   const auto given = violation.fields.find(kFieldCause);
   std::string cause = given == violation.fields.end() ? "" : given->second;

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "model/fields.hpp"
+#include "model/records/reported_cause.hpp"
 #include "model/run_record.hpp"
 
 namespace rejoin::sim {
@@ -73,5 +74,8 @@ struct Signature {
 
 // Of a process that died while it ran something: what it said last, and how it ended.
 [[nodiscard]] Signature crash_signature(std::string_view last_words, std::string_view ending);
+
+// Returns the cause that add_causes has put into the record for a failure with this signature.
+[[nodiscard]] ReportedCause reported_cause(const Signature& signature, const RunRecord& record);
 
 }  // namespace rejoin::sim

@@ -9,6 +9,8 @@
 #include "model/text/utf8.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
+#include "sim/explore/explain/explain.hpp"
+#include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/focus.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/observers/coverage.hpp"
@@ -19,7 +21,16 @@ namespace rejoin::sim {
 
 namespace {
 
-enum class Question : std::uint8_t { run_seed, run_schedule, draw, portrait, run_guided, focus };
+enum class Question : std::uint8_t {
+  run_seed,
+  run_schedule,
+  draw,
+  portrait,
+  run_guided,
+  focus,
+  cause,
+  cause_kinds
+};
 
 struct TrialTask {
   Question question{};
@@ -155,6 +166,33 @@ std::vector<Bytes> guesses_for(const TrialTask& task, const RunOptions& options)
   return out;
 }
 
+Bytes analysis_for(const TrialTask& task, const RunOptions& options) {
+  const auto schedule = decode_schedule(task.schedule);
+  CHECK_THAT(schedule.has_value());
+  // The record has to hold all that `rejoin run` bases its causes on.
+  RunOptions full = options;
+  full.costs = full.incidents = true;
+  RunRecord record = run(*schedule, full);
+  if (task.question == Question::cause) {
+    add_causes(*schedule, options, record);
+    return encode(reported_cause(task.signature, record));
+  }
+  const Violation* const violation = violation_of(task.signature, record);
+  if (violation == nullptr || (record.system.empty() && !is_cheap_to_replay(*schedule, record)))
+    return {};
+  return encode(defining_kinds(observed_cause(*schedule, options, record, *violation)));
+}
+
+template <class Reply>
+std::optional<Reply> ask_about(Workers& workers, Question question, const Schedule& schedule,
+                               const Signature& signature) {
+  const auto answer = ask(workers, encode(TrialTask{.question = question,
+                                                    .schedule = encode_schedule(schedule),
+                                                    .signature = signature}));
+  if (!answer || answer->death) return std::nullopt;
+  return decode<Reply>(answer->reply);
+}
+
 // `scenario` is null where only schedules are run.
 Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& options,
                 const Portray& portray) {
@@ -184,6 +222,9 @@ Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& opti
       return encode(guided_trial(*scenario, *task, options));
     case Question::focus:
       return encode(guesses_for(*task, options));
+    case Question::cause:
+    case Question::cause_kinds:
+      return analysis_for(*task, options);
     case Question::portrait:
       break;
   }
@@ -227,7 +268,9 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   std::map<std::string, std::map<std::string, std::uint64_t>> phases;
   RunOptions counting = options;
   Reached reached;
-  counting.verdict_only = true;
+  const bool finds_causes = runs_programs(schedule);
+  counting.verdict_only = !finds_causes;
+  counting.incidents = finds_causes;
   counting.phases = &phases;
   counting.reached = &reached;
   Sightings seen;
@@ -235,6 +278,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   const os::CodeWitness code;
   RunRecord record = checked_run(schedule, counting, setup_may_fail);
   if (record.reason.code == kSetupFailed) return without_setup(record);
+  if (finds_causes && record.verdict != Verdict::pass) add_causes(schedule, options, record);
   // A fault may defeat an operator's step in some seeds, but not in all.
   for (const FaultRecord& step : record.faults) {
     if (step.may_miss || step.command == FaultRecord::Command::none) continue;
@@ -296,7 +340,14 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
     const auto example = violation->fields.find("example_key");
     out.keys[to_text(each)] = example == violation->fields.end() ? violation->key : example->second;
   }
+  for (const Signature& each : finds_causes ? out.findings() : std::vector<Signature>())
+    out.causes[to_text(each)] = reported_cause(each, record);
   return out;
+}
+
+ReportedCause Trial::cause_of(const Signature& signature) const {
+  const auto found = causes.find(to_text(signature));
+  return found == causes.end() ? ReportedCause{} : found->second;
 }
 
 std::string Trial::says_of(const Signature& signature) const {
@@ -353,13 +404,9 @@ std::optional<std::uint64_t> seed_run_by(ByteView bytes) {
 
 std::vector<Schedule> focus_on(Workers& workers, const Schedule& schedule,
                                const Signature& signature) {
-  const auto answer = ask(workers, encode(TrialTask{.question = Question::focus,
-                                                    .schedule = encode_schedule(schedule),
-                                                    .signature = signature}));
+  const auto guesses = ask_about<std::vector<Bytes>>(workers, Question::focus, schedule, signature);
   std::vector<Schedule> out;
-  if (!answer || answer->death) return out;
-  for (const Bytes& each :
-       decode<std::vector<Bytes>>(answer->reply).value_or(std::vector<Bytes>())) {
+  for (const Bytes& each : guesses.value_or(std::vector<Bytes>())) {
     if (auto guess = decode_schedule(each)) out.push_back(*std::move(guess));
   }
   return out;
@@ -409,11 +456,21 @@ tl::expected<Schedule, NoSchedule> drawn(Workers& workers, std::uint64_t seed,
 }
 
 Portrait portrait(Workers& workers, const Schedule& schedule, const Signature& signature) {
-  const auto answer = ask(workers, encode(TrialTask{.question = Question::portrait,
-                                                    .schedule = encode_schedule(schedule),
-                                                    .signature = signature}));
-  if (!answer || answer->death) return {};
-  return decode<Portrait>(answer->reply).value_or(Portrait{});
+  return ask_about<Portrait>(workers, Question::portrait, schedule, signature).value_or(Portrait{});
+}
+
+void complete_cause(Workers& workers, const Schedule& schedule, const Signature& signature,
+                    ReportedCause& cause) {
+  if (runs_programs(schedule) || signature.what == "crash" || signature.what == "hang" ||
+      waits_for_program(signature))
+    return;
+  cause = ask_about<ReportedCause>(workers, Question::cause, schedule, signature)
+              .value_or(ReportedCause{});
+}
+
+std::optional<std::vector<LinkKind>> cause_kinds(Workers& workers, const Schedule& schedule,
+                                                 const Signature& signature) {
+  return ask_about<std::vector<LinkKind>>(workers, Question::cause_kinds, schedule, signature);
 }
 
 }  // namespace rejoin::sim

@@ -77,6 +77,8 @@ struct Trial {
   std::uint64_t drawn_faults = 0;            // that a nemesis injected
   DrawnFeatures features{};
   std::map<std::string, Key> keys{};  // by signature: a key that shows it, or an empty one
+  // The causes by signature. Only real programs have them, because their runs are slow to repeat.
+  std::map<std::string, ReportedCause> causes{};
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   // What a search saves it for: `signatures`, or the one signature of an UNKNOWN run.
@@ -88,11 +90,12 @@ struct Trial {
   [[nodiscard]] bool breaks(std::string_view what) const;
   // What it says of that signature, or of the first that it has; empty without findings.
   [[nodiscard]] std::string says_of(const Signature& signature) const;
+  [[nodiscard]] ReportedCause cause_of(const Signature& signature) const;
   friend bool operator==(const Trial&, const Trial&) = default;
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
                 variation, mutation, leads, served, missed, warnings, hashes, setup_time,
-                first_violation, scope, reason, warning_codes, drawn_faults, features, keys)
+                first_violation, scope, reason, warning_codes, drawn_faults, features, keys, causes)
 };
 
 // The schedule that the variation draws, if it can be run; else the first problem.
@@ -155,6 +158,14 @@ struct NoSchedule {
 // The guesses of shrink/focus.hpp.
 [[nodiscard]] std::vector<Schedule> focus_on(Workers& workers, const Schedule& schedule,
                                              const Signature& signature);
+// Sets `cause` to the one that `rejoin run` gives. It is left alone for real programs, whose
+// trials have it already, and for a failure that ends or stalls the worker.
+void complete_cause(Workers& workers, const Schedule& schedule, const Signature& signature,
+                    ReportedCause& cause);
+// Returns the defining_kinds of the violation's cause, or none if the run is too long to analyze.
+[[nodiscard]] std::optional<std::vector<LinkKind>> cause_kinds(Workers& workers,
+                                                               const Schedule& schedule,
+                                                               const Signature& signature);
 // Empty when looking takes the worker along.
 [[nodiscard]] Portrait portrait(Workers& workers, const Schedule& schedule,
                                 const Signature& signature);

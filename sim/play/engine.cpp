@@ -5,6 +5,7 @@
 #include "model/text/printable.hpp"
 #include "reports/json.hpp"
 #include "reports/run/run_page.hpp"
+#include "sim/explore/explain/explain.hpp"
 #include "sim/explore/shrink/shrink.hpp"
 #include "sim/play/controls.hpp"
 #include "sim/run/causes/why.hpp"
@@ -106,9 +107,11 @@ std::string run(const Setup& setup, const Loaded& loaded, bool messages, const T
                                 .events = &events,
                                 .messages = messages,
                                 .unexplained = &unexplained,
-                                .costs = true};
+                                .costs = true,
+                                .incidents = true};
   RunRecord record = sim::run(loaded.schedule, options);
   sim::explain(loaded.schedule, options, unexplained, record);
+  sim::add_causes(loaded.schedule, {.expectations = setup.expectations}, record);
   return reports::run_page_json(
       record, std::move(events),
       {.version = std::string(kVersion), .command = command_of(setup, loaded)});

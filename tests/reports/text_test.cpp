@@ -105,7 +105,7 @@ RunRecord extreme(std::uint32_t nodes) {
 
 TEST_CASE("summary: T0-T5 has its verdict, cause, timeline and next commands") {
   TextOptions options;
-  options.other_sync = "rejoin-sync";
+  options.cure = SuggestedCure{.sync = "rejoin-sync", .flags = " --no-expect"};
   test::check_golden("tests/reports/golden/t0-t5-summary.txt",
                      text_summary({test::t0_t5()}, options, kScreenRows));
 }
@@ -183,7 +183,7 @@ TEST_CASE("a cut never splits a character") {
 
 TEST_CASE("the report of T0-T5 tells what was lost, where and why") {
   TextOptions options;
-  options.other_sync = "rejoin-sync";
+  options.cure = SuggestedCure{.sync = "rejoin-sync", .flags = " --no-expect"};
   test::check_golden("tests/reports/golden/t0-t5.txt", text_report(test::t0_t5(), options));
 }
 
@@ -287,16 +287,16 @@ TEST_CASE("a failure shows the command that repeats it, with the flags it was ru
 
 TEST_CASE("what to try next is three commands, whatever the run came to") {
   for (const Verdict verdict : {Verdict::pass, Verdict::fail}) {
-    for (const char* const other : {"", "rejoin-sync"}) {
+    for (const bool has_cure : {false, true}) {
       RunRecord record = test::t0_t5();
       record.verdict = verdict;
       TextOptions options;
-      options.other_sync = other;
+      if (has_cure) options.cure = SuggestedCure{.sync = "rejoin-sync"};
       int commands = 0;
       for (const std::string& line : lines_of(text_report(record, options))) {
         if (line.starts_with("  rejoin ")) ++commands;
       }
-      CHECK(commands == (verdict == Verdict::pass && options.other_sync.empty() ? 2 : 3));
+      CHECK(commands == (verdict == Verdict::pass && !has_cure ? 2 : 3));
     }
   }
 }

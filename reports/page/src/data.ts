@@ -29,6 +29,8 @@ export interface RunData {
   scope?: string[];
   /** The verdict in a sentence. */
   says: string;
+  /** The causes of its failures. The first is the one that the terminal shows first. */
+  causes?: { failure: string; symptom: string; text: string }[];
   /** 32 hex digits. */
   digest: string;
   /** When the run ended. */
@@ -529,6 +531,8 @@ export interface CampaignData {
     signature: string;
     invariant: string;
     says: string;
+    /** The paragraphs that give its cause. */
+    cause?: string[];
     seeds: number;
     /** The first seed that showed it. */
     first: Seed;

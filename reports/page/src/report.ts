@@ -16,7 +16,7 @@ import { numbers } from './views/numbers';
 import { spacetime } from './views/spacetime';
 import { strip } from './views/strip';
 import { transactions } from './views/transactions';
-import { has_violations_tab, violations } from './views/violations';
+import { has_violations_tab, main_cause, violations } from './views/violations';
 
 function first_state(data: PageData): State {
   if (data.kind !== 'run') return initial;
@@ -81,6 +81,7 @@ function headline(data: PageData): HTMLElement {
       h('span', { class: `verdict ${data.verdict}` }, data.verdict),
       h('h1', {}, data.scenario),
       h('p', {}, data.says),
+      main_cause(data),
       data.scope?.length ? h('small', { class: 'scope' }, data.scope.join(' ')) : null,
     );
   if (data.kind === 'check') return check_headline(data);

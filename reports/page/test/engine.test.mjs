@@ -134,8 +134,8 @@ test('it has no files and starts no programs', { skip }, () => {
 test('a failure is shrunk as `shrink` does it', { skip }, () => {
   const [{ text, size }] = ask('shrink');
   assert.equal(
-    shell('rejoin shrink t0-t5 --no-expect --save small.yaml').stdout,
-    `Shrunk to ${size}: small.yaml\n`,
+    shell('rejoin shrink t0-t5 --no-expect --save small.yaml').stdout.split('\n')[0],
+    `Shrunk to ${size}: small.yaml`,
   );
   assert.equal(ask('trial', { text })[0].digest, digest_of('rejoin run small.yaml'));
   assert.equal(ask('shrink', { changes: [['sync', 'merkle']] })[0].text, null);

@@ -200,3 +200,13 @@ test(
     await close();
   },
 );
+
+test('the page of a failure shows its cause below the verdict', { skip }, async () => {
+  const file = join(folder, 'cause.html');
+  const words = ['run', 't0-t5', '--no-expect', '--format', 'json', '--out', `html=${file}`];
+  const { causes } = JSON.parse(spawnSync(program, words, { encoding: 'utf8' }).stdout);
+  const { page, close } = await open(browser, pathToFileURL(file).href);
+  const shown = await page.locator('.headline .main-cause p').last().textContent();
+  assert.equal(shown, `Why: ${causes['no-stale-read']}.`);
+  await close();
+});

@@ -17,6 +17,7 @@
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/html.hpp"
 #include "reports/requests.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -50,6 +51,7 @@ sim::FuzzOptions search_options(const SearchCommand& command, const Job& job) {
   out.sound = sound_work(out.run);
   out.interrupted = is_interrupted;
   out.portray = portrait_of;
+  out.explains = true;
   return out;
 }
 
@@ -59,6 +61,12 @@ namespace rejoin::app::fuzz_command {
 namespace {
 
 using Campaigns = std::vector<CampaignRecord>;
+
+std::string indented_cause(const ReportedCause& cause) {
+  reports::Page page(reports::CampaignTextOptions().width, false);
+  for (const std::string& each : reports::cause_paragraphs(cause)) page.paragraph(each, 2, 4);
+  return page.take();
+}
 
 std::string full_text(const Campaigns& all) {
   return join(all, "", [](auto& record) { return reports::campaign_text(record, {}); });
@@ -354,11 +362,12 @@ ExitStatus execute(const FuzzCommand& command) {
       print_error(escape_line(job.file + ": " + each) + "\n");
     if (!failed(record)) continue;
     status = std::max(status, ExitStatus::not_as_expected);
-    const std::string line =
+    std::string line =
         escape_line(
             reports::upper_case(verdict_of(record)) + " regression " + job.file + ": " +
             (record.groups.empty() ? why_inconclusive(record) : record.groups.front().says)) +
         "\n";
+    if (!record.groups.empty()) line += indented_cause(record.groups.front().cause);
     outputs.takes_standard_output() ? print_error(line) : print(line);
   }
   outputs.write(kFormats, records);

@@ -18,6 +18,7 @@
 #include "sim/app/commands/play.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/cores.hpp"
+#include "sim/app/outputs/cures.hpp"
 #include "sim/app/outputs/kept_files.hpp"
 #include "sim/app/outputs/next_commands.hpp"
 #include "sim/app/outputs/run_formats.hpp"
@@ -33,8 +34,10 @@
 #include "sim/run/run.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/validate/check.hpp"
+#include "sim/run/verdict/guarantees.hpp"
 #include "sim/run/verdict/verdict.hpp"
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/presets.hpp"
 
 namespace rejoin::app::run_command {
 namespace {
@@ -58,6 +61,8 @@ struct RunCommand {
 struct Outcome {
   std::vector<RunRecord> trials;
   std::optional<ExitStatus> stopped;  // what --verify found, or a failure of --keep-files
+  std::optional<reports::SuggestedCure> cure;
+  bool has_sought_cure = false;
 };
 
 // Runs one seed, beside a second process if that was asked for.
@@ -137,11 +142,31 @@ void explain_trial(const RunCommand& command, const Job& job, RunRecord& record)
                   record, measure);
 }
 
+// Of several trials, the report explains the first that did not pass. SARIF has a result for each
+// way of failing, and every trial has a page of its own.
+bool needs_cause(const RunCommand& command, const RunRecord& record,
+                 std::set<std::vector<sim::Signature>>& explained) {
+  if (record.verdict == Verdict::pass) return false;
+  const bool is_new = explained.insert(sim::signatures_of(record)).second;
+  return (is_new && (explained.size() == 1 || command.outputs.find("sarif") != nullptr)) ||
+         command.outputs.find("html") != nullptr;
+}
+
+// Adds what the scenario file knows and its schedule does not.
+void add_origin(const Job& job, RunRecord& record) {
+  record.file = job.file;
+  const sim::Tree& tree = job.scenario.tree();
+  if (!record.warnings.empty()) sim::name_preset_in_warnings(sim::sync_with_presets(tree), record);
+  const sim::Tree* const found = tree.find("found");
+  if (const sim::Tree* const broke = found == nullptr ? nullptr : found->find("broke"))
+    record.saved_for = broke->text;
+}
+
 // `index`: of the job among all of them.
 Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, TracePrinter* trace,
                 Outputs& outputs) {
   Outcome out;
-  bool has_cause = false;
+  std::set<std::vector<sim::Signature>> explained;
   // Measurements take tens of thousands of trials, and their summary needs little of each.
   const bool is_brief = !job.scenario.measurements().all.empty() && !command.verbose &&
                         !command.json && command.outputs.all.empty();
@@ -155,7 +180,7 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
         run_seed(command, job, job.schedule(seed), trace,
                  asks_for(command, picture_formats()) ? &events : nullptr, packets);
     RunRecord& record = found.record;
-    record.file = job.file;
+    add_origin(job, record);
     const std::string other_code = code ? sim::code_difference(job.scenario, code->hashes()) : "";
     for (const Diagnosis& warning : job.scenario.warnings()) record.warn(warning);
     const std::string other_version =
@@ -166,8 +191,7 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
       record.warnings.insert(record.warnings.begin(), warning.says);
       record.diagnoses.push_back(warning);
     }
-    // Of several trials, the report shows the first that did not pass.
-    if (job.trials == 1 || (record.verdict != Verdict::pass && !std::exchange(has_cause, true)))
+    if (job.trials == 1 || needs_cause(command, record, explained))
       explain_trial(command, job, record);
     const std::string which = job.file + ", seed " + std::to_string(seed) + ": ";
     if (found.failure) print_error(error_text(which + *found.failure));
@@ -233,12 +257,22 @@ void print_verified(bool has_trials) {
         std::string(has_trials ? ", in every trial" : "") + ".\n");
 }
 
-// `files`: null unless this is the summary of one file among several.
-void report_text(const RunCommand& command, const Job& job, const Outcome& outcome,
-                 std::size_t rows, reports::FileSummaries* files) {
+// The search for a cure makes reruns, so it is done once, and only for a report that shows it.
+reports::TextOptions text_options(const RunCommand& command, const Job& job, Outcome& outcome,
+                                  bool shows_cure) {
   const Schedule schedule = job.schedule(job.first_seed);
+  if (shows_cure && job.trials == 1 && !std::exchange(outcome.has_sought_cure, true))
+    outcome.cure = find_cure(command.selection, schedule, outcome.trials.front());
+  reports::TextOptions options = run_text_options(command.selection, outcome.trials, schedule);
+  options.cure = outcome.cure;
+  return options;
+}
+
+// `files`: null unless this is the summary of one file among several.
+void report_text(const RunCommand& command, const Job& job, Outcome& outcome, std::size_t rows,
+                 reports::FileSummaries* files) {
   const reports::TextOptions options =
-      run_text_options(command.selection, outcome.trials, schedule);
+      text_options(command, job, outcome, files == nullptr && !command.trace);
   if (files != nullptr) return print(files->add(outcome.trials, options));
   // Below a trace nobody looks for the report: the run without --trace has it.
   print(command.trace     ? reports::text_verdict(outcome.trials, options)
@@ -248,12 +282,11 @@ void report_text(const RunCommand& command, const Job& job, const Outcome& outco
 }
 
 // For files: without colours.
-std::string plain_text(const RunCommand& command, const Job& job,
-                       const std::vector<RunRecord>& trials) {
+std::string plain_text(const RunCommand& command, const Job& job, Outcome& outcome) {
   reports::TextOptions options =
-      run_text_options(command.selection, trials, job.schedule(job.first_seed));
+      text_options(command, job, outcome, command.outputs.find("text") != nullptr);
   options.colour = false;
-  return reports::text_report(trials, options);
+  return reports::text_report(outcome.trials, options);
 }
 
 // What of `--trace`, `--from` and `--until` can show nothing.
@@ -409,7 +442,7 @@ ExitStatus execute(const RunCommand& command) {
     Finished& done = all.emplace_back();
     done.job = &job;
     if (!command.outputs.all.empty()) {
-      done.text = plain_text(command, job, outcome.trials);
+      done.text = plain_text(command, job, outcome);
       for (const RunRecord& record : outcome.trials) {
         done.commands.push_back(rerun_command(job.file, record.seed, command.selection));
       }

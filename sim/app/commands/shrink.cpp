@@ -3,6 +3,9 @@
 
 #include "model/text/printable.hpp"
 #include "model/unmet.hpp"
+#include "reports/run/failures.hpp"
+#include "reports/run/report.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -81,6 +84,17 @@ std::string file_of(const sim::Shrunk& shrunk, const sim::Signature& signature,
       portrait.notes, &vocabulary());
 }
 
+std::string cause_report(const sim::Shrunk& shrunk, const sim::Signature& signature,
+                         sim::Workers& workers) {
+  ReportedCause cause = shrunk.trial.cause_of(signature);
+  if (!is_interrupted()) sim::complete_cause(workers, shrunk.schedule, signature, cause);
+  if (cause.text.empty()) return {};
+  reports::Page page(reports::TextOptions().width, false);
+  page.paragraph(reports::titled_sentence(signature.what, shrunk.trial.says_of(signature)), 0, 2);
+  for (const std::string& each : reports::cause_paragraphs(cause)) page.paragraph(each, 0, 2);
+  return page.take();
+}
+
 ExitStatus execute(const ShrinkCommand& command) {
   const auto jobs = load_for_workers(command.selection);
   if (!jobs) return fail_with(jobs.error());
@@ -142,6 +156,7 @@ ExitStatus execute(const ShrinkCommand& command) {
     return fail_with(error_text(*problem), ExitStatus::own_failure);
   } else {
     print("Shrunk to " + to_text(*shrunk) + ": " + command.save + "\n");
+    print(cause_report(*shrunk, *signature, workers));
   }
   return is_interrupted() ? ExitStatus::interrupted : ExitStatus::as_expected;
 }

@@ -6,6 +6,7 @@
 
 #include "model/text/listing.hpp"
 #include "reports/requests.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
@@ -35,7 +36,7 @@ std::vector<std::string> added_by(const sim::Space& space, std::uint64_t index) 
     const auto& inject = std::get<action::Inject>(schedule.timeline[i].action);
     const Duration at = std::get<trigger::At>(schedule.timeline[i].trigger).time.time_since_epoch();
     out.push_back((at == 0ns ? "" : "from " + to_text(at) + " on, ") +
-                  sim::Faults::find(inject.fault)->says(inject.params));
+                  sim::describe_fault(*sim::Faults::find(inject.fault), inject.params));
   }
   return out;
 }
@@ -51,7 +52,9 @@ void put_failures(reports::Page& page, const sim::Space& space, const sim::Enume
   for (std::size_t i = 0; i < result.kept.size(); ++i) {
     const auto& group = result.progress.groups[i];
     page.section(to_slug(group.signature));
-    page.paragraph(group.signature.what + ": " + group.says, 2);
+    const ReportedCause& cause = result.kept[i].cause;
+    page.paragraph(group.signature.what + ": " + reports::symptom_above(cause, group.says), 2);
+    for (const std::string& each : reports::cause_paragraphs(cause)) page.paragraph(each, 2, 4);
     if (group.first == 0) line("added", "nothing: the file fails without added faults");
     for (const std::string& fault : added_by(space, group.first)) line("added", fault);
     line("shrunk to", result.kept[i].shrunk_to);
@@ -110,6 +113,7 @@ Json result_json(const sim::Space& space, const sim::Enumeration& result) {
                         {"saved", result.kept[i].file},
                         {"shrunk_to", result.kept[i].shrunk_to},
                         {"reproduce", reproduce(result.kept[i])}});
+    failures.back() = reports::with_cause(failures.back(), result.kept[i].cause);
   }
   return {
       {"verdict", verdict_word(result)},

@@ -68,7 +68,8 @@ void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out)
                      .file = done.job->file,
                      .line = broken != nullptr ? line_of_step(*done.job, record, broken->at) : 0,
                      .seed = record.seed,
-                     .reproduce = done.commands[trial]});
+                     .reproduce = done.commands[trial],
+                     .cause = sim::reported_cause(signature, record)});
     }
   }
 }

@@ -80,7 +80,10 @@ CampaignRecord run_regression(const Job& job) {
                       .saved = {},
                       .shrunk_to = {},
                       .reproduce = program_words() + " run " + shell_word(job.file),
-                      .code = signature.code});
+                      .code = signature.code,
+                      .cause = trial.cause_of(signature)});
+    if (!is_interrupted() && signature.what != "vacuous")
+      sim::complete_cause(worker, job.schedule(trial.seed), signature, groups.back().cause);
   }
   return record;
 }

@@ -40,7 +40,9 @@ Duration late_period(const Schedule& schedule, const RunOptions& options) {
 ComparedRun explained_run(Schedule schedule, const std::string& invariant,
                           const RunOptions& options) {
   if (std::ranges::count(schedule.check, invariant) == 0) schedule.check.push_back(invariant);
-  RunRecord record = checked_run(schedule, options);
+  RunOptions full = options;
+  full.incidents = true;
+  RunRecord record = checked_run(schedule, full);
   std::erase_if(record.violations,
                 [&](const Violation& each) { return each.invariant != invariant; });
   if (!record.violations.empty()) add_causes(schedule, options, record);
@@ -132,7 +134,7 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
     out.broken.push_back({name, is_promised, is_listed});
   }
   out.late_period = late_period(schedule, options);
-  out.is_replayable = schedule.preload.scale <= 1 && is_cheap_to_replay(schedule, record);
+  out.is_replayable = is_cheap_to_replay(schedule, record);
   if (out.end == RunEnd::whole) {
     out.metrics = record.metrics;
     out.staleness = record.staleness;

@@ -269,6 +269,9 @@ class Enumerator {
     const std::string origin = "Found by enumerating " + options_.file + ".";
     if (went_well(save_with_trace(*found, from, origin, vocabulary_, workers, findings_))) {
       kept.file = from.folder + "/shrunk.yaml";
+      kept.cause = found->trial.cause_of(signature);
+      if (options_.explains && !options_.interrupted())
+        complete_cause(workers, found->schedule, signature, kept.cause);
     }
   }
 

@@ -66,6 +66,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     }
     result_.record.is_nemesis_idle = has_nemesis_ && tally_.ran != 0 && tally_.drawn_faults == 0;
     if (options_.shrinks) shrink_all();
+    if (options_.explains) explain_all();
     if (no_process()) fail("cannot start a process for the runs");
     if (journal_.failure()) fail(*journal_.failure());
     // What it did not finish, it did not want; unless it could not.
@@ -296,7 +297,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
                              .saved = {},
                              .shrunk_to = {},
                              .reproduce = {},
-                             .code = signature.code},
+                             .code = signature.code,
+                             .cause = trial.cause_of(signature)},
                   .schedule = {}};
       save_as_found(group, trial);
       groups_.push_back(std::move(group));
@@ -320,6 +322,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       if (weight_of(*before->schedule) <= weight_of(*schedule)) {
         group.schedule = before->schedule;
         group.minimal = before->minimal;
+        group.report.cause = before->report.cause;
         point_at(group, before->report.file);
         return;
       }
@@ -386,6 +389,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   struct Smaller {
     std::string text;  // for reports
     std::string file;  // empty: what is there stays
+    std::optional<Schedule> schedule{};
+    ReportedCause cause{};
   };
 
   void shrink_group(Group& group) {
@@ -394,7 +399,10 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     const Smaller smaller =
         shrunk(*group.schedule, group.signature, is_saved ? before->seed : group.report.first_seed);
     group.report.shrunk_to = smaller.text;
-    if (!smaller.file.empty()) point_at(group, smaller.file);
+    if (smaller.file.empty()) return;
+    point_at(group, smaller.file);
+    group.schedule = smaller.schedule;
+    group.report.cause = smaller.cause;
   }
 
   // What an earlier campaign found and had no time to shrink.
@@ -404,6 +412,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     saved.report.shrunk_to = smaller.text;
     if (smaller.file.empty()) return;
     saved.report.file = smaller.file;
+    saved.schedule = smaller.schedule;
+    saved.report.cause = smaller.cause;
     if (options_.reproduce) saved.report.reproduce = options_.reproduce(smaller.file);
   }
 
@@ -440,8 +450,30 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       fail(*problem);
     } else {
       out.file = findings_.folder_of(signature) + "/shrunk.yaml";
+      out.schedule = found->schedule;
+      out.cause = found->trial.cause_of(signature);
     }
     return out;
+  }
+
+  // This follows shrinking, so that each cause is that of the file which the report names.
+  void explain_all() {
+    const auto add_cause = [this](const std::optional<Schedule>& schedule,
+                                  const Signature& signature, ReportedCause& cause) {
+      if (schedule && !options_.interrupted() && !no_process())
+        complete_cause(aside_, *schedule, signature, cause);
+    };
+    for (Group& group : groups_) add_cause(group.schedule, group.signature, group.report.cause);
+    for (Saved& saved : saved_.replayed()) {
+      const auto same = std::ranges::find_if(groups_, [&saved](const Group& each) {
+        return each.report.saved == saved.report.file && each.signature == saved.reported;
+      });
+      if (same != groups_.end()) {
+        saved.report.cause = same->report.cause;
+      } else if (saved.reported) {
+        add_cause(saved.schedule, *saved.reported, saved.report.cause);
+      }
+    }
   }
 
   const Vocabulary& vocabulary_;

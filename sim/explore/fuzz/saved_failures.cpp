@@ -119,7 +119,7 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
   if (own != shown.end()) {
     out.report.outcome = is_unknown(*own) ? Outcome::unknown : Outcome::fails;
     out.report.says = trial.says_of(*own);
-    out.shows = *own;
+    out.reported = out.shows = *own;
     out.seed = found_seed(loaded.yaml).value_or(schedule.seed);
     out.minimal = is_minimal(loaded.yaml);
   } else if (other != trial.signatures.end()) {
@@ -127,6 +127,7 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
     const bool fits = other->what != "step-never-fired";
     out.report.outcome = fits ? Outcome::differs : Outcome::no_longer_fits;
     out.report.says = trial.says_of(*other);
+    out.reported = *other;
   } else if (trial.verdict == Verdict::unknown) {
     out.report.outcome = Outcome::unknown;
     out.report.says = trial.says;
@@ -135,6 +136,7 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
     out.report.says = scenario ? version_difference(*scenario, true) : "";
     out.report.is_outdated = !out.report.says.empty();
   }
+  if (out.reported) out.report.cause = trial.cause_of(*out.reported);
   out.schedule = schedule;
 }
 

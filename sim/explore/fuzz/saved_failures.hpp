@@ -32,6 +32,7 @@ class SavedFailures {
     std::optional<Schedule> schedule;  // what it holds
     std::uint64_t seed = 0;            // of the scenario that it was drawn from
     bool minimal = false;
+    std::optional<Signature> reported{};  // This is the failure that `report` describes.
   };
   // Runs the file, and adds the result to replayed() or skipped().
   void replay(const Findings::Saved& saved, Workers& workers);

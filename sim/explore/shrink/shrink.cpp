@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <span>
+#include <tuple>
 #include <utility>
 
 #include "model/roles.hpp"
@@ -55,26 +56,31 @@ class Shrinker {
     recovery_ = recovery_time(schedule_, confirmed_->trial.began);
     events_max_ = confirmed_->trial.events * kEventsFactor + kEventsFree;
     if (options_.sound != nullptr && fails_soundly(schedule_)) options_.sound = nullptr;
-    if (has_rounds(schedule_)) {
-      shrink_rounds();
-    } else if (runs_programs(schedule_)) {
-      shrink_frugally();
-    } else if (from.faults > kFewFaults) {
-      reduce_faults();
-    }
-    // In times that people read, if that does.
-    for (const Duration unit : {Duration(1s), Duration(100ms), Duration(10ms), Duration(1ms)}) {
-      if (take_if_it_shows(in_time(schedule_, confirmed_->trial.began, unit))) break;
-    }
-    take_if_it_shows(timed(schedule_, confirmed_->trial.began));
-    take_if_it_shows(unfolded(schedule_));
+    if (can_keep_cause()) kinds_ = cause_kinds(workers_, schedule_, signature_);
+    run_phase([&] {
+      if (has_rounds(schedule_)) {
+        shrink_rounds();
+      } else if (runs_programs(schedule_)) {
+        shrink_frugally();
+      } else if (from.faults > kFewFaults) {
+        reduce_faults();
+      }
+    });
+    run_phase([this] {
+      // In times that people read, if that does.
+      for (const Duration unit : {Duration(1s), Duration(100ms), Duration(10ms), Duration(1ms)}) {
+        if (take_if_it_shows(in_time(schedule_, confirmed_->trial.began, unit))) break;
+      }
+      take_if_it_shows(timed(schedule_, confirmed_->trial.began));
+      take_if_it_shows(unfolded(schedule_));
+    });
     bool minimal = false;
     if (options_.features != nullptr) ground_.keep_only(check_name(signature_));
     bool stable = true;
     while (stable && !minimal && !is_over()) {
       bool changed = remove_all();
-      changed = simplify() || changed;
-      changed = changed || relabel(original);
+      changed = run_phase([this] { simplify(); }) || changed;
+      changed = changed || run_phase([&] { relabel(original); });
       minimal = !changed && !is_over();
       // What was taken was run once each; chance has no part in a run, but in what ends its process
       // it may have.
@@ -82,7 +88,7 @@ class Shrinker {
     }
 
     if (stable && minimal && is_confirmed() && !runs_programs(schedule_) && !is_inexact_)
-      add_margins();
+      run_phase([this] { add_margins(); });
     const bool is_it = stable && is_confirmed();
     return Shrunk{.schedule = std::move(confirmed_->schedule),
                   .trial = std::move(confirmed_->trial),
@@ -95,6 +101,35 @@ class Shrinker {
 
  private:
   using Clock = std::chrono::steady_clock;
+
+  // Trial::keys has the signatures of violations.
+  [[nodiscard]] bool can_keep_cause() const {
+    return !runs_programs(schedule_) && !is_inexact_ && !waits_for_program(signature_) &&
+           confirmed_->trial.keys.contains(to_text(signature_));
+  }
+
+  bool keeps_cause(const Schedule& candidate) {
+    if (!can_keep_cause()) return true;
+    const auto kinds = cause_kinds(workers_, candidate, signature_);
+    if (!kinds_) kinds_ = kinds;
+    return kinds == kinds_;
+  }
+
+  // Returns whether the phase has changed the schedule. An analysis costs several runs, so only the
+  // result of a phase is checked, until one has arrived at another bug. That phase is repeated, and
+  // every candidate is checked from then on, because the other bug stays within reach.
+  bool run_phase(const std::function<void()>& phase) {
+    const auto before = std::tuple(schedule_, confirmed_, latest_, runs_);
+    const Bytes start = encode_schedule(schedule_);
+    const bool is_checked = checks_each_cause_;  // A phase within this one may change that.
+    phase();
+    if (encode_schedule(schedule_) == start) return false;
+    if (is_checked || keeps_cause(schedule_)) return true;
+    std::tie(schedule_, confirmed_, latest_, runs_) = before;
+    checks_each_cause_ = true;
+    phase();
+    return encode_schedule(schedule_) != start;
+  }
 
   // The shortest fault that fails only just meets its operation, so an unrelated change would make
   // the regression test pass. Other seeds stand in for such changes.
@@ -223,14 +258,13 @@ class Shrinker {
   }
 
   // A label is part of its step's random draws, so a new one may need another seed.
-  bool relabel(const Schedule& original) {
+  void relabel(const Schedule& original) {
     constexpr std::uint64_t kSeedsMax = 20;
     std::optional<Schedule> renamed = relabeled(schedule_, original);
     for (std::uint64_t seed = 1; renamed && seed <= kSeedsMax && !is_over(); ++seed) {
-      if (take_if_it_shows(renamed)) return true;
+      if (take_if_it_shows(renamed)) return;
       renamed->seed = seed;
     }
-    return false;
   }
 
   [[nodiscard]] bool is_confirmed() const {
@@ -297,21 +331,19 @@ class Shrinker {
 
   bool remove_all() {
     bool changed = false;
-    for (const Removal& removal : removals()) changed = remove(removal) || changed;
+    for (const Removal& removal : removals())
+      changed = run_phase([&] { remove(removal); }) || changed;
     return changed;
   }
 
   // Chunks of half the list, then of a quarter, and so on; the whole list first.
-  bool remove(const Removal& removal) {
-    bool changed = false;
+  void remove(const Removal& removal) {
     for (std::size_t chunk = removal.size(schedule_); chunk > 0 && !is_over();) {
       const bool removed = remove_chunks(removal, chunk);
-      changed = changed || removed;
       // Once more with single elements, until none can go.
       if (chunk == 1 && !removed) break;
       chunk = std::min(chunk == 1 ? 1 : chunk / 2, removal.size(schedule_));
     }
-    return changed;
   }
 
   // From the end to the beginning: what comes later hangs on what comes before.
@@ -342,8 +374,7 @@ class Shrinker {
     return changed;
   }
 
-  bool simplify() {
-    bool changed = false;
+  void simplify() {
     for (bool again = true; again && !is_over();) {
       again = false;
       std::vector<Schedule> all;
@@ -354,9 +385,7 @@ class Shrinker {
         const std::size_t count = std::min(batch(), all.size() - at);
         again = take_first(std::span(all).subspan(at, count)).has_value();
       }
-      changed = changed || again;
     }
-    return changed;
   }
 
   [[nodiscard]] std::size_t batch() const { return workers_.count(); }
@@ -390,6 +419,7 @@ class Shrinker {
       ++runs_;
       if (!shows[i] || !is_runnable(candidates[i], vocabulary_) || !is_fair(candidates[i]))
         continue;
+      if (checks_each_cause_ && !keeps_cause(candidates[i])) continue;
       schedule_ = std::move(candidates[i]);
       latest_ = std::move(trials[i]);
       if (has_long_runs_) reserve_ = kLastRuns * (Clock::now() - started);
@@ -461,7 +491,9 @@ class Shrinker {
   const Clock::time_point began_ =
       options_.time_max || default_budget(schedule_) ? Clock::now() : Clock::time_point();
   const bool has_long_runs_ = has_rounds(schedule_);
-  Duration reserve_{};  // of the budget, for kLastRuns
+  Duration reserve_{};                          // of the budget, for kLastRuns
+  std::optional<std::vector<LinkKind>> kinds_;  // These define the cause that is to be kept.
+  bool checks_each_cause_ = false;
   bool is_frugal_ = false;
   bool is_inexact_ = false;  // runs of one schedule can differ
 };

@@ -16,6 +16,8 @@
 // 3. The result does not depend on how many workers there are, unless the time runs out.
 // 4. What it gives can be written as a scenario file and reads back as itself.
 // 5. Faults get margins if that makes the result fail under more seeds, except with real programs.
+// 6. The cause of a violation keeps its defining_kinds, from the first schedule that is short
+//    enough to analyze. This takes precedence over 2. It is not checked for real programs.
 #pragma once
 
 #include <cstdint>

@@ -22,7 +22,7 @@ rejoin_unity(yaml_parser)
 function(wasm_library name folder)
   list(TRANSFORM ARGN REPLACE "^.+$" "${PROJECT_SOURCE_DIR}/${folder}/\\0.cpp")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${ARGN})
-  list(FILTER sources EXCLUDE REGEX "/(on_disk|yaml_error|schema|schema_values|wasm/.*)\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "/(on_disk|yaml_error|schema|schema_values|explain/(explain|lab|contrast)|wasm/.*)\\.cpp$")
   add_library(${name} STATIC ${sources})
   target_link_libraries(${name} PRIVATE rejoin_flags yaml_parser)
   target_compile_definitions(${name} PRIVATE FMT_HEADER_ONLY JSON_HAS_FILESYSTEM=0
@@ -30,9 +30,9 @@ function(wasm_library name folder)
   rejoin_unity(${name})
 endfunction()
 wasm_library(rejoin_scenario sim/scenario *)
-wasm_library(rejoin_explore sim/explore shrink/* signature trial)
-wasm_library(rejoin_reports reports diagram metric terminal/page run/run_page run/transactions
-  requests scope shell_word)
+wasm_library(rejoin_explore sim/explore explain/* shrink/* signature trial)
+wasm_library(rejoin_reports reports cause/* diagram metric terminal/page run/failures run/run_page
+  run/transactions requests scope shell_word)
 wasm_library(rejoin_play sim/play *)
 # Small rather than fast, so that the page stays under 2 MB. Only the kernel is left out.
 foreach(library IN ITEMS explore faults history invariants model play protocols reports run scenario

@@ -7,15 +7,15 @@
 
 namespace rejoin::sim {
 
-void IncidentRecorder::add(MonotonicTime at, const char* label, std::string what) {
+void IncidentRecorder::add(MonotonicTime at, const char* label, NodeId subject, std::string what) {
   failed_over_.clear();
   if (record_.incidents.size() == kRowsMax) {
     ++omitted_;
     return;
   }
   const WriteTally writes = run_.world.durability().tally(run_.world, /*is_over=*/false);
-  record_.incidents.push_back(
-      {at, at, label, std::move(what), run_.world.snapshots(), writes.lost, writes.unavailable});
+  record_.incidents.push_back({at, at, label, std::move(what), run_.world.snapshots(), writes.lost,
+                               writes.unavailable, std::vector{subject}});
 }
 
 void IncidentRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
@@ -27,14 +27,15 @@ void IncidentRecorder::after_fact(MonotonicTime at, const FactSource& source, co
   } else if (const auto* const copy = std::get_if<fact::FullCopyBegun>(&fact)) {
     // The first copy is routine. A second one may be the start of a loop.
     if (++copies_[{copy->follower, copy->partition}] > 1 && recopied_.insert(copy->follower).second)
-      add(at, "full copy", to_name(copy->follower) + " needs another full copy");
+      add(at, "full copy", copy->follower, to_name(copy->follower) + " needs another full copy");
   } else if (const auto* const completed = std::get_if<fact::RepairCompleted>(&fact)) {
     copies_.erase({source.node, completed->partition});
   } else if (const auto* const halt = std::get_if<fact::ProcessHalted>(&fact)) {
     if (halt->code != HaltCode::departed && !source.node.is_none())
-      add(at, "halt", to_name(source.node) + " halts: " + record_.outages.back().halt);
+      add(at, "halt", source.node, to_name(source.node) + " halts: " + record_.outages.back().halt);
   } else if (!leaving_.is_none()) {
-    add(at, "removal", to_name(std::exchange(leaving_, {})) + " is removed from the cluster");
+    const NodeId node = std::exchange(leaving_, {});
+    add(at, "removal", node, to_name(node) + " is removed from the cluster");
   }
 }
 
@@ -47,9 +48,10 @@ void IncidentRecorder::on_promotion(MonotonicTime at, NodeId node, PartitionId p
       failed_over_.insert(partition).second) {
     record_.incidents.back().what =
         count_text(failed_over_.size(), "partition") + " get a new " + title;
+    record_.incidents.back().subjects.push_back(node);
     return;
   }
-  add(at, "failover",
+  add(at, "failover", node,
       to_name(node) + (node == before ? " resumes" : " replaces " + to_name(before)) + " as " +
           title + (record_.partitions == 1 ? "" : " of " + to_name(partition)));
   failed_over_.insert(partition);

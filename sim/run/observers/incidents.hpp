@@ -25,7 +25,7 @@ class IncidentRecorder final : public RunObserver {
 
  private:
   void on_promotion(MonotonicTime at, NodeId node, PartitionId partition);
-  void add(MonotonicTime at, const char* label, std::string what);
+  void add(MonotonicTime at, const char* label, NodeId subject, std::string what);
 
   const RunView& run_;
   RunRecord& record_;

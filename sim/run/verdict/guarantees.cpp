@@ -64,11 +64,19 @@ bool shows_unread_value(const Operation& read, const Subject& subject, const Run
   return has_delete && read.result == ResultKind::value && tracks_causality(versions);
 }
 
-std::string unmet_text(const Promise& promise, bool is_whole) {
-  if (promise.missed.size() == promise.unmet.size())
-    return is_whole ? join(promise.missed, "; ") : promise.missed.front();
-  return is_whole ? "it would require: " + join(promise.unmet, "; ")
-                  : promise.mechanism + " requires: " + promise.unmet.front();
+std::string unmet_text(const Promise& promise) {
+  if (promise.missed.size() == promise.unmet.size()) return promise.missed.front();
+  return promise.mechanism + " requires: " + promise.unmet.front();
+}
+
+Diagnosis unmet_condition(const Diagnosis::Fields& fields) {
+  const std::string reason = fields.contains("reason")
+                                 ? fields.at("reason")
+                                 : "it would require: " + fields.at("requires");
+  return {"condition-unmet",
+          fields.at("guarantor") + " does not guarantee " + fields.at("invariant") +
+              " in this run, because " + reason,
+          fields};
 }
 
 }  // namespace
@@ -259,15 +267,27 @@ void GuaranteeScope::add_to(RunRecord& record) {
     if (withdrawals_.contains(name)) broken = &withdrawals_.at(name).promise;
     if (std::ranges::count(run_.schedule.check, name) == 0)
       record.scope.withdrawn.try_emplace(
-          name, VerdictScope::Gap{broken->first_unmet, extent + unmet_text(*broken, false)});
+          name, VerdictScope::Gap{broken->first_unmet, extent + unmet_text(*broken)});
     const auto is_explained = [&name](const Violation& each) {
       return each.invariant == name && !each.is_guaranteed;
     };
     if (std::ranges::none_of(record.violations, is_explained)) continue;
-    record.warn({"condition-unmet",
-                 broken->mechanism + " does not guarantee " + name + " in this run, because " +
-                     unmet_text(*broken, true),
-                 {{"invariant", name}, {"condition", broken->first_unmet}}});
+    const bool is_exact = broken->missed.size() == broken->unmet.size();
+    record.warn(unmet_condition({{"invariant", name},
+                                 {"condition", broken->first_unmet},
+                                 {"guarantor", broken->mechanism},
+                                 {is_exact ? "reason" : "requires",
+                                  join(is_exact ? broken->missed : broken->unmet, "; ")}}));
+  }
+}
+
+void name_preset_in_warnings(const std::string& preset, RunRecord& record) {
+  for (Diagnosis& warning : record.diagnoses) {
+    if (warning.code != "condition-unmet" || preset.empty()) continue;
+    warning.fields["guarantor"] = preset;
+    Diagnosis renamed = unmet_condition(warning.fields);
+    std::ranges::replace(record.warnings, warning.says, renamed.says);
+    warning = std::move(renamed);
   }
 }
 

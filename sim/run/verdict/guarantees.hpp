@@ -54,4 +54,8 @@ class GuaranteeScope {
   std::set<PartitionId> leaderless_;  // at the end
 };
 
+// A schedule has only the mechanisms of a preset, whose names the user may never have written.
+// An empty `preset` changes nothing.
+void name_preset_in_warnings(const std::string& preset, RunRecord& record);
+
 }  // namespace rejoin::sim

@@ -242,9 +242,9 @@ check: [replicas-converge]
                 done = rejoin(*self.advice(self.run_words(self.SCENARIO, settings)), "--format", "json")
                 self.assertEqual(json.loads(done.stdout)["verdict"], "pass")
 
-    def test_it_is_not_offered_without_passes_or_after_they_have_failed(self):
+    def test_it_is_not_offered_without_passes_or_if_they_do_not_help(self):
         self.assertIsNone(self.advice(self.run_words(self.SCENARIO, ["sync=none"])))
-        self.assertIsNone(self.advice(self.advice(self.run_words(self.SCENARIO, ["limits.heal=false"]))))
+        self.assertIsNone(self.advice(self.run_words(self.SCENARIO, ["limits.heal=false"])))
 
 
 if __name__ == "__main__":

@@ -136,6 +136,7 @@ export const campaign: Make<CampaignData> = (data) => {
             {},
             h('h3', {}, f.invariant),
             h('p', {}, f.says),
+            ...(f.cause ?? []).map((text) => h('p', {}, text)),
             h(
               'p',
               { class: 'sub' },

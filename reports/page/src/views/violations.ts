@@ -60,11 +60,28 @@ function messages_of(run: RunData, v: Violation): Partial<State> {
   };
 }
 
+const why = (text: string): HTMLElement => h('p', {}, h('b', {}, 'Why: '), `${text}.`);
+
+/** Shows the failure that the terminal puts first, with its cause. */
+export function main_cause(run: RunData): HTMLElement | null {
+  const cause = run.causes?.[0];
+  if (!cause) return null;
+  const tone = run.verdict === 'pass' ? ' calm' : '';
+  return h(
+    'div',
+    { class: `main-cause finding${tone}` },
+    cause.symptom === run.says ? null : h('p', {}, cause.symptom),
+    why(cause.text),
+  );
+}
+
 export function violation_list(run: RunData, store: Store): HTMLElement[] {
   const all = run.violations.length + run.hidden.violations;
   const articles = in_reading_order(run.violations).map(({ of: v, is_folded }) => {
     const key = v.key && v.transactions ? `key ${v.key}` : v.key;
     const place = [moment(v.at), `event ${count(v.event)}`, v.node, key];
+    const is_first = run.violations.find((each) => each.invariant === v.invariant) === v;
+    const cause = is_first && run.causes?.find((each) => each.failure === v.invariant);
     const onclick = (): void => store.set({ view: 'spacetime', ...messages_of(run, v) }, true);
     return h(
       'article',
@@ -82,6 +99,7 @@ export function violation_list(run: RunData, store: Store): HTMLElement[] {
       ),
       h('p', { class: 'sub' }, place.filter(Boolean).join(', ')),
       ...finding(v, is_folded, !!v.transactions),
+      cause ? why(cause.text) : null,
       h(
         'button',
         { type: 'button', class: 'quiet', onclick },

@@ -1,0 +1,229 @@
+"""Every report gives the same cause, a suggested cure works, and shrinking keeps the cause."""
+
+import json
+import re
+import shlex
+import unittest
+from xml.etree import ElementTree
+
+from support import Case, rejoin
+
+MISSED = """
+cluster: { nodes: 3, partitions: 1 }
+timeline:
+  - { label: cut, at: 1s, isolate: node-3, for: 2s }
+  - { label: load, write: { key: key-1, via: node-1 } }
+  - { label: stall, at: 10s, pause: node-3, for: 1s }
+  - { label: look, read: { key: key-1, via: node-3, direct: true } }
+check: [no-stale-read]
+"""
+CLOCK = """
+cluster: { nodes: 3, replication: 3 }
+sync: cassandra
+client: { write: quorum, read: quorum }
+timeline:
+  - { label: ntp, at: 1s, clock-offset: { target: node-2, by: -30s }, for: 1m }
+  - { label: insert, write: key-1..key-30 }
+  - { label: update, after: 2s, write: key-1..key-30 }
+  - { label: look, after: 2s, read: key-1..key-30 }
+check: [no-stale-read, acknowledged-writes-survive]
+"""
+WIPED = """
+cluster: { nodes: 3, partitions: 1 }
+timeline:
+  - { label: load, write: key-1..key-130 }
+  - { label: wipe, after: 1s, restart: { target: nodes, wipe: data } }
+check: [acknowledged-writes-survive]
+"""
+FAILOVER = """
+cluster: { nodes: 5, partitions: 1, replication: 2, capacity: { node-1..node-3: 0 }, prefer-primary: node-4 }
+raft: { voters-max: 3 }
+membership: { remove-after: never }
+replicate: { primary: { acks: in-sync, lag: 10s, unclean: true } }
+timeline:
+  - { label: load, at: 2s, write: key-1..key-10 }
+  - { label: link, at: 5s, partial-partition: { one: node-4, other: node-5 }, for: 40s }
+  - { label: alone, at: 25s, write: key-11..key-20 }
+  - { label: dies, at: 30s, crash: node-4, for: 2m }
+  - { label: look, at: 80s, read: key-1..key-20 }
+check: [acknowledged-writes-survive]
+"""
+EVICTIONS = """
+cluster: { nodes: 3, partitions: 4 }
+versions: hlc
+sync: merkle
+membership: { interval: 1s, timeout: 100ms, failures: 3 }
+raft: { heartbeat: 300ms, election: 2s..4s }
+topology:
+  sites: { eu: node-1..node-2, ap: node-3 }
+  links: [{ between: [eu, ap], latency: 120ms }]
+timeline:
+  - { write: key-1 }
+  - { at: 90s, wait: true }
+check: [idle-cluster-is-quiet]
+"""
+SCALED = """
+cluster: { nodes: 3, partitions: 4, replication: 3 }
+membership: { remove-after: never }
+raft: { heartbeat: 1s, election: 3s..6s }
+versions: timestamp
+client: { write: quorum, read: quorum }
+preload: { keys: key-1..key-800, value-size: 1KiB, scale: 4 }
+timeline:
+  - { label: load, at: 5s, background: true, workload: { for: 30s, rate: 4/s } }
+  - { label: replace, at: 30s, restart: { target: node-3, wipe: data } }
+check: [acknowledged-writes-survive, replicas-converge]
+candidates: { hints: hinted-handoff, merkle: merkle }
+goal: { minimize: repair-bytes }
+"""
+# A wrong clock and a cut each cause a stale read, and both reads have the same signature.
+TWO_BUGS = """
+cluster: { nodes: 3, partitions: 1 }
+versions: timestamp
+timeline:
+  - { label: insert, at: 1s, write: { keys: key-1..key-2, via: node-1 } }
+  - { label: cut, at: 2s, isolate: node-3, for: 1s }
+  - { label: missed, write: { key: key-2, via: node-1 } }
+  - { label: ntp, at: 4s, clock-offset: { target: node-2, by: -30s }, for: 1s }
+  - { label: ignored, write: { key: key-1, via: node-2 } }
+  - { label: look, at: 6s, read: { keys: key-1..key-2, via: node-3, direct: true } }
+check: [no-stale-read]
+"""
+
+
+def flat(text):
+    return " ".join(text.split())
+
+
+def page_data(path):
+    return json.loads(re.search(r'id="rejoin-data">(.*?)</script>', path.read_text(), re.DOTALL)[1])
+
+
+def sarif_results(path):
+    return json.loads(path.read_text())["runs"][0]["results"]
+
+
+def outputs(file, *formats):
+    return [word for name in formats for word in ("--out", f"{name}={file.with_name(name)}")]
+
+
+def as_json(*words):
+    return json.loads(rejoin(*words, "--out", "json=-").stdout)
+
+
+class SameCause(Case):
+    def test_all_reports_of_a_run_and_explain_agree(self):
+        file = self.file(CLOCK)
+        screen = flat(rejoin("run", file, *outputs(file, "json", "text", "markdown", "sarif", "html")).stdout)
+        report = json.loads(file.with_name("json").read_text())
+        name = as_json("explain", file, "--reseeds", 0, "-j", 1)["failure"]["name"]
+        cause = report["causes"][name]
+        self.assertTrue(report["cause_details"][name]["links"])
+        self.assertTrue(screen.split("Why: ")[1].startswith(cause), screen)
+        self.assertIn(cause, flat(file.with_name("text").read_text()))
+        self.assertIn(cause, file.with_name("markdown").read_text().replace("\\", ""))
+        self.assertIn(cause, [each["properties"]["cause"] for each in sarif_results(file.with_name("sarif"))])
+        page = page_data(file.with_name("html"))
+        self.assertEqual(page["causes"][0]["text"], cause)
+        self.assertIn(report["causes"]["no-stale-read"], [each["why"] for each in page["operations"]])
+
+    def test_json_has_the_causes_of_the_trial_that_failed(self):
+        scenario = MISSED.replace("isolate: node-3", "loss: { share: 30% }")
+        verdicts = [each["verdict"] for each in self.report(scenario, "trials=12")["runs"]]
+        seed = next(n for n in range(1, 12) if verdicts[n - 1 : n + 1] == ["pass", "fail"])
+        report = self.report(scenario, f"seed={seed}", "trials=2")
+        self.assertEqual(report["causes"], self.report(scenario, f"seed={seed + 1}")["causes"])
+        self.assertEqual(report["cause_seed"], seed + 1)
+
+    def test_a_search_gives_the_cause_of_the_saved_file(self):
+        file = self.file(MISSED)
+        search = ["fuzz", file, "--runs", 1, "-j", 1, "--save-dir", file.with_name("saved")]
+        for flags in (["--no-shrink"], []):
+            screen = rejoin(*search, *flags, *outputs(file, "json", "text", "junit", "github", "sarif", "html")).stdout
+            report = json.loads(file.with_name("json").read_text())
+            (failure,) = report["failures"]
+            run = as_json("run", failure["saved"])
+            cause = run["causes"]["no-stale-read"]
+            self.assertIn(f"{run['violations'][0]['says']} Why: {cause}.", flat(screen))
+            self.assertEqual(failure["cause_details"], run["cause_details"]["no-stale-read"])
+            for name in ("text", "github"):
+                self.assertIn(cause, flat(file.with_name(name).read_text()))
+            self.assertIn(cause, ElementTree.parse(file.with_name("junit")).find(".//failure").text)
+            self.assertIn(cause, sarif_results(file.with_name("sarif"))[0]["message"]["text"])
+            self.assertEqual(page_data(file.with_name("html"))["failures"][0]["cause"], [f"Why: {cause}."])
+        self.assertTrue(report["replayed"][0]["cause"])
+
+    def test_a_regression_has_its_cause(self):
+        file = self.file(MISSED)
+        healthy = self.file("timeline: [{ write: a }]\n")
+        done = rejoin("fuzz", healthy, "--runs", 1, "--save-dir", file.with_name("saved"), "--regression", file)
+        self.assertIn(self.report(MISSED)["causes"]["no-stale-read"], flat(done.stdout))
+
+    def test_a_scaled_comparison_names_the_wiped_disk(self):
+        self.assertRegex(flat(rejoin("compare", self.file(SCALED), "--seeds", 1, "-j", 1).stdout), "Why.*wiped")
+
+
+class FirstScreen(Case):
+    def screen(self, scenario, *flags):
+        return rejoin("run", self.file(scenario), *flags).stdout
+
+    def test_the_timeline_keeps_the_failover_and_the_read_and_admits_missing_columns(self):
+        screen = self.screen(FAILOVER)
+        for label in ("link", "alone", "dies", "(failover)", "look"):
+            self.assertIn(f"\n  {label}  ", screen)
+        self.assertRegex(screen, r"(2 nodes of 5|without the columns of the nodes); -v shows all")
+        self.assertLessEqual(len(screen.splitlines()), 35)
+
+    def test_a_repeated_incident_does_not_fill_the_screen(self):
+        self.assertEqual(self.screen(EVICTIONS).count("(removal)"), 3)
+
+    def test_violations_beyond_the_limit_of_a_checker_are_counted(self):
+        self.assertIn("(first of 130)", self.screen(WIPED))
+        self.assertIn(": 130 times", self.screen(WIPED, "-v"))
+
+    def test_a_late_answer_has_its_own_time(self):
+        self.assertRegex(flat(self.screen(MISSED)), r"At 11\.000s \(look\).*The read began at 10\.000s")
+
+    def test_a_warning_names_the_preset(self):
+        self.assertIn("Warning: cassandra does not guarantee", self.screen(CLOCK))
+
+
+class Cures(Case):
+    def suggestion(self, scenario):
+        return re.findall(r"Next \((.*?)\): +(.*)", rejoin("run", self.file(scenario)).stdout)[-1]
+
+    def test_the_setting_in_the_cause_is_offered_and_passes(self):
+        _, command = self.suggestion(CLOCK)
+        self.assertTrue(command.endswith(".yaml --set client.timestamps=client"), command)
+        self.assertEqual(rejoin(*shlex.split(command)[1:]).returncode, 0)
+
+    def test_the_first_example_offers_the_repair_that_a_rerun_finds(self):
+        # Only the built-in copy skips the rerun.
+        for file in ("t0-t5", "scenarios/seed/t0-t5.yaml"):
+            self.assertTrue(rejoin("run", file).stdout.endswith(".yaml --sync rejoin-sync --no-expect\n"))
+
+    def test_a_repair_that_does_not_help_is_not_offered(self):
+        for expectation in ("", "expect: { violates: [acknowledged-writes-survive] }\n"):
+            self.assertEqual(self.suggestion(WIPED + expectation)[0], "trace")
+
+    def test_ignoring_a_missed_expectation_is_no_cure(self):
+        scenario = "sync: rejoin-sync\ntimeline: [{ write: a }]\nexpect: { metrics: { messages: { at-most: 1 } } }\n"
+        self.assertEqual(self.suggestion(scenario)[0], "trace")
+
+    def test_a_cure_for_a_long_run_is_marked_as_untried(self):
+        scenario = MISSED.replace("no-stale-read", "replicas-converge") + "preload: { keys: key-1..key-10001 }\n"
+        self.assertEqual(self.suggestion(scenario)[0], "with repair, untried")
+
+
+class Shrinking(Case):
+    def test_the_first_of_two_bugs_stays_whatever_the_number_of_workers(self):
+        file = self.file(TWO_BUGS)
+        small = file.with_name("small.yaml")
+        screen = flat(rejoin("shrink", file, "-j", 1, "--save", small).stdout)
+        self.assertIn("clock-offset", small.read_text())
+        self.assertIn("1 key, 1 fault", screen)
+        self.assertIn(as_json("run", small)["causes"]["no-stale-read"], screen)
+        self.assertEqual(rejoin("shrink", file, "-j", 3).stdout, small.read_text())
+
+
+unittest.main()
