@@ -17,7 +17,9 @@
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
+#include "model/records/cause.hpp"
 #include "model/records/cost_details.hpp"
+#include "model/records/evidence_item.hpp"
 #include "model/scope.hpp"
 #include "model/time.hpp"
 
@@ -58,6 +60,8 @@ struct Violation {
   bool is_guaranteed = false;  // the system guaranteed that this would not happen
   std::string excuse{};        // its code, if the violation does not count
   bool is_final = false;       // it concerns the state in which the run ended
+  // The lines of `evidence` as data. A checker that gives only text leaves this empty.
+  std::vector<EvidenceItem> evidence_items{};
 };
 
 enum class NodeState : std::uint8_t { alive, dead, offline, syncing, evicted, unstarted };
@@ -86,6 +90,7 @@ struct Transition {
   std::vector<NodeSnapshot> nodes;
   std::uint64_t lost_writes = 0;  // keys, as the metrics of these names count them
   std::uint64_t unavailable_writes = 0;
+  std::vector<NodeId> subjects{};  // The nodes that an incident is about.
 };
 
 struct ReadRecord {
@@ -114,7 +119,8 @@ struct FaultRecord {
   // fault was in force or a node was not ready while it ran.
   enum class Command : std::uint8_t { none, succeeded, failed, disturbed };
   Command command = Command::none;
-  std::string withheld{};  // why `if-tolerated` has kept it from happening, as a clause
+  std::string withheld{};       // why `if-tolerated` has kept it from happening, as a clause
+  std::vector<NodeId> nodes{};  // that it may impair
 };
 
 // A time in which a node that had run was down.
@@ -226,6 +232,11 @@ struct RunRecord {
   std::vector<std::pair<MonotonicTime, MonotonicTime>> standstills{};
   // The `at` that makes a step fire at this time of the run.
   [[nodiscard]] MonotonicTime timeline_time(MonotonicTime time) const;
+
+  // The data from which `causes` was written, by the same keys.
+  std::map<std::string, FailureCause> cause_details{};
+  // The invariant for which a search saved the scenario file, if one did. Reports put it first.
+  std::string saved_for{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

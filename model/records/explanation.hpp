@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "model/fields.hpp"
+#include "model/records/cause.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -79,13 +80,15 @@ struct Explanation {
     std::uint64_t event = 0;
     std::string kind{};  // fault, client, message, lost, write, state, evidence, violation
     std::string says{};
-    REJOIN_FIELDS(at, event, kind, says)
+    bool is_repeated = false;  // Another link reports this lost message, and gives the reason.
+    REJOIN_FIELDS(at, event, kind, says, is_repeated)
   };
   struct Chain {
     std::vector<Link> links{};  // in the order of the run
     std::uint64_t omitted = 0;  // lesser links, for brevity
     std::string summary{};      // may be empty
-    REJOIN_FIELDS(links, omitted, summary)
+    FailureCause cause{};       // from which `summary` was written
+    REJOIN_FIELDS(links, omitted, summary, cause)
   };
 
   // One thing as both runs have it, in lines.

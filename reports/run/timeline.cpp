@@ -6,7 +6,7 @@
 #include <numeric>
 #include <set>
 
-#include "reports/cause/text.hpp"
+#include "model/text/cause_text.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/terminal/spark.hpp"
 #include "reports/values.hpp"

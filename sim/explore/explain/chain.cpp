@@ -9,8 +9,8 @@
 #include <tuple>
 
 #include "model/records/citations.hpp"
+#include "model/text/cause_text.hpp"
 #include "model/unmet.hpp"
-#include "reports/cause/text.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/cited.hpp"
@@ -98,8 +98,7 @@ class ChainMaker {
       add_messages(*operation);
       if (!run_.record.shows_keys) add_missing_sync(*operation);
     }
-    for (const reports::WriteLoss& loss : losses_)
-      remark(Rank::essential, loss.at, "lost", loss.text);
+    for (const WriteLoss& loss : losses_) remark(Rank::essential, loss.at, "lost", loss.text);
     add_facts();
     if (operations_.empty()) {
       add_suspicions();
@@ -146,7 +145,7 @@ class ChainMaker {
     return client <= all_.clients ? client_address(ClientId(client)) : Address();
   }
   [[nodiscard]] bool is_in_losses(const RunEvents::Message& message) const {
-    return !message.arrived && std::ranges::any_of(losses_, [&](const reports::WriteLoss& loss) {
+    return !message.arrived && std::ranges::any_of(losses_, [&](const WriteLoss& loss) {
       return loss.at == message.sent && is_among(loss.senders, address_of(message.from)) &&
              is_among(loss.receivers, address_of(message.to));
     });
@@ -445,7 +444,7 @@ class ChainMaker {
   }
 
   Explanation::Chain finish() {
-    Explanation::Chain out{.summary = reports::cause_text(cause_), .cause = cause_};
+    Explanation::Chain out{.summary = cause_text(cause_), .cause = cause_};
     std::ranges::reverse(found_);  // Facts were gathered backwards.
     std::ranges::stable_sort(
         found_, {}, [](const Candidate& each) { return std::pair(each.rank, ~each.link.event); });
@@ -468,7 +467,7 @@ class ChainMaker {
   const std::vector<const Operation*> operations_;
   const FailureCause& cause_;
   const Violation* violation_;  // It is null if the failure is not a violation.
-  const std::vector<reports::WriteLoss> losses_ = reports::write_losses(cause_);
+  const std::vector<WriteLoss> losses_ = write_losses(cause_);
   std::vector<NodeId> nodes_;  // The violation cites them, or its causes single them out.
   std::optional<GroupId> group_;
   std::vector<Term> terms_;

@@ -61,6 +61,8 @@ class Inquiry {
       const bool is_builtin = capabilities_of(schedule_).is_predictable;
       options_.on_cause(failure, is_builtin ? lab_.chain({}).summary : "");
     }
+    const auto& symptoms = lab_.original().symptoms;
+    if (symptoms.contains(failure.name)) symptom_ = symptoms.at(failure.name);
     find_causes();
     if (lab_.original().digest.empty() && failure.event == 0) {
       out_.notes.emplace_back(
@@ -68,7 +70,7 @@ class Inquiry {
       return;
     }
     lab_.announce("following the messages");
-    out_.chain = lab_.chain(causing_, out_.causes);
+    out_.chain = lab_.chain(causing_, early_causes_);
     if (out_.chain.links.empty() && !lab_.stopped()) {
       out_.notes.emplace_back(
           "No events are shown, because the process that recorded the run died.");
@@ -123,7 +125,17 @@ class Inquiry {
       if (kept.size() < smallest.size()) smallest = kept;
       return true;
     };
-    auto causes = causes_among(suspects, fails, [&is_late] { return is_late; });
+    const auto stops = [&is_late] { return is_late; };
+    // The cause cites only the faults before the symptom, as in `rejoin run`. Later ones may break
+    // the same check again.
+    const Labels early = symptom_ ? fired_by(*symptom_, suspects, lab_.original()) : suspects;
+    if (early == suspects || fails(early)) early_causes_ = causes_among(early, fails, stops);
+    std::vector<Labels> causes = early_causes_;
+    for (Labels& each :
+         early == suspects ? std::vector<Labels>() : causes_among(suspects, fails, stops)) {
+      if (causes.size() < kCausesMax && std::ranges::count(causes, each) == 0)
+        causes.push_back(std::move(each));
+    }
     if (lab_.stopped()) return;
     out_.causes = std::move(causes);
     if (!is_late) return;
@@ -302,6 +314,8 @@ class Inquiry {
   const Labels faults_;
   const std::map<std::string, Fired>& fired_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  std::optional<MonotonicTime> symptom_;  // none if the run left no record
+  std::vector<Labels> early_causes_;
   Labels causing_;  // the faults of all causes
   std::map<std::uint64_t, Explanation::Point> points_;
   std::map<std::uint64_t, Variant> lucky_;  // by event: a weather that passes from there

@@ -52,9 +52,13 @@ struct NotExplained {
 // Whether add_causes replays the run. Otherwise it knows only the timeline.
 [[nodiscard]] bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record);
 
-// Fills in RunRecord::causes and RunRecord::confirmed, with runs in this process. The options are
+// Fills in `cause_details`, `causes` and `confirmed`, with runs in this process. The options are
 // those of the recorded run, and `finish` is what was done to its record afterwards.
 void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& record,
                 const explaining::Finisher& finish = {});
+
+// Returns the cause of one violation in the record, with at most one replay and no reruns.
+[[nodiscard]] FailureCause observed_cause(const Schedule& schedule, const RunOptions& given,
+                                          const RunRecord& record, const Violation& violation);
 
 }  // namespace rejoin::sim

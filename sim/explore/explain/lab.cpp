@@ -35,6 +35,9 @@ Lab::Reply Lab::work(const Schedule& schedule, const ExplainOptions& given, cons
         record_run(schedule_of(schedule, {.events_max = task.survives}, {}, {}), options, until);
     if (given.finish) given.finish(run.record);
     run.summary.failures = summary_of(run.record).failures;
+    for (const Explanation::Failure& each : run.summary.failures)
+      run.summary.symptoms[each.name] =
+          why::symptom_of(schedule, run.record, each, run.violation(each.name)).at;
     return run;
   };
   switch (task.kind) {

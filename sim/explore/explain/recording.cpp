@@ -4,6 +4,7 @@
 
 #include "model/random.hpp"
 #include "sim/explore/checked_run.hpp"
+#include "sim/run/systems/scaling/model.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -63,7 +64,10 @@ Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime
                      bool with_picture) {
   Recording out;
   out.schedule = schedule;
-  auto scribe = std::make_unique<Scribe>(schedule, until, options.trace);
+  // A scaled run simulates a smaller model of its schedule, and the log has to follow that.
+  const std::optional<Schedule> model =
+      schedule.preload.scale > 1 ? std::optional(scaled_down(schedule)) : std::nullopt;
+  auto scribe = std::make_unique<Scribe>(model ? *model : schedule, until, options.trace);
   options.trace = scribe.get();
   if (with_picture) options.events = &out.pictured;
   if (capabilities_of(schedule).reports_internals) out.provenance = std::make_unique<Provenance>();
@@ -77,6 +81,13 @@ Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime
   }
   out.log = std::move(scribe);
   return out;
+}
+
+FailureCause cause_in(const Recording& run, const Explanation::Failure& failure,
+                      const std::vector<Labels>& minimal_sets) {
+  return why::diagnose({run.schedule, run.record, run.log.get(), run.provenance.get(), minimal_sets,
+                        &told, told_event(run, failure.event)},
+                       failure, run.violation(failure.name));
 }
 
 }  // namespace rejoin::sim::explaining

@@ -44,6 +44,10 @@ struct Recording {
 [[nodiscard]] Recording record_run(const Schedule& schedule, RunOptions options,
                                    MonotonicTime until = kForever, bool with_picture = true);
 
+// Returns the cause of a failure of the recorded run. `minimal_sets` is empty without reruns.
+[[nodiscard]] FailureCause cause_in(const Recording& run, const Explanation::Failure& failure,
+                                    const std::vector<Labels>& minimal_sets);
+
 // ---- words.cpp ----
 // To two digits: `1.4ms`.
 [[nodiscard]] std::string rounded(Duration duration);

@@ -1,5 +1,7 @@
 // The causes that `rejoin run` prints: one replay for the evidence, and the reruns of `explain` for
 // as long as they are cheap.
+#include "model/records/link_kind.hpp"
+#include "model/text/cause_text.hpp"
 #include "model/unmet.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/explain/recording.hpp"
@@ -9,14 +11,72 @@ namespace rejoin::sim {
 
 namespace {
 
+constexpr std::uint64_t kReplayEvents = 500'000;
+
 std::uint64_t replay_cost(const Schedule& schedule, const RunRecord& record) {
-  return record.events + 50 * schedule.preload.keys.count;
+  return record.events +
+         50 * schedule.preload.keys.count / std::max<std::uint32_t>(schedule.preload.scale, 1);
+}
+
+// Returns the options without their observers, which must not see a second run.
+RunOptions options_for_reruns(const RunOptions& given) {
+  return {.expectations = given.expectations,
+          .dispatch = given.dispatch,
+          .measurements = given.measurements,
+          .costs = given.costs,
+          .repair_deadline = given.repair_deadline,
+          .extra_settle = given.extra_settle,
+          .pass_deadline = given.pass_deadline};
+}
+
+// An external system is replayed once, if it shows its keys and has lost or missed one of them.
+bool is_worth_one_replay(const RunRecord& record) {
+  const auto& all = record.violations;
+  return !record.system.empty() && record.shows_keys && record.events <= kReplayEvents &&
+         std::ranges::count(all, "programs-behave", &Violation::invariant) == 0 &&
+         std::ranges::any_of(all, [](const Violation& each) { return !each.key.empty(); });
+}
+
+// The result has no log if a replay would cost too much, or has taken another course.
+explaining::Recording replay_of(const Schedule& schedule, const RunOptions& options,
+                                const RunRecord& record, bool with_picture) {
+  if (!is_cheap_to_replay(schedule, record) && !is_worth_one_replay(record)) return {};
+  explaining::Recording out = explaining::record_run(schedule, options, kForever, with_picture);
+  if (!record.system.empty() && out.record.digest != record.digest) return {};
+  return out;
+}
+
+why::Case case_of(const Schedule& schedule, const RunRecord& record,
+                  const explaining::Recording& replay, const Explanation::Failure& failure) {
+  why::Case out{schedule, record, replay.log.get(), replay.provenance.get(), {}, &explaining::told};
+  if (replay.log != nullptr) out.event = explaining::told_event(replay, failure.event);
+  return out;
+}
+
+void store_cause(const std::string& key, FailureCause cause, RunRecord& record) {
+  record.causes[key] = cause_text(cause);
+  record.cause_details[key] = std::move(cause);
+}
+
+void explain_absent_violations(RunRecord& record) {
+  for (const std::string& missed : record.unmet) {
+    const Diagnosis held = record.diagnosis_of(missed);
+    if (held.code != unmet::kHeld.code) continue;
+    CauseLink link{.kind = LinkKind::not_provoked, .name = held.field("cause")};
+    if (std::ranges::count(record.guarantees, link.name) != 0) {
+      link.kind = LinkKind::guaranteed;
+    } else if (record.unjudged.contains(link.name)) {
+      link.kind = LinkKind::nothing_to_check;
+      link.quote = record.unjudged.at(link.name);
+    }
+    store_cause(missed, {.failure = held.code, .symptom = {record.virtual_end}, .links = {link}},
+                record);
+  }
 }
 
 }  // namespace
 
 bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record) {
-  constexpr std::uint64_t kReplayEvents = 500'000;
   // The events of an external system say nothing about the cost of its run.
   return record.system.empty() && replay_cost(schedule, record) <= kReplayEvents;
 }
@@ -31,27 +91,22 @@ void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& re
   if ((record.verdict == Verdict::pass || record.verdict == Verdict::vacuous) &&
       (has_why || record.violations.empty()))
     return;
-  const RunOptions options{.expectations = given.expectations,
-                           .dispatch = given.dispatch,
-                           .measurements = given.measurements,
-                           .costs = given.costs,
-                           .repair_deadline = given.repair_deadline,
-                           .extra_settle = given.extra_settle,
-                           .pass_deadline = given.pass_deadline};
+  const RunOptions options = options_for_reruns(given);
   const std::uint64_t cost = replay_cost(schedule, record);
   const bool is_cheap = is_cheap_to_replay(schedule, record);
   const Summary original = summary_of(record);
-  const Recording replay = is_cheap
-                               ? record_run(schedule, options, kForever,
-                                            std::ranges::any_of(original.failures, why::is_of_rule))
-                               : Recording{};
+  const Recording replay =
+      replay_of(schedule, options, record, std::ranges::any_of(original.failures, why::is_of_rule));
   const Labels faults = suspects_of(schedule, original);
   std::map<Labels, Summary> reruns;
   std::uint64_t spent = 0;
   for (const Explanation::Failure& failure : original.failures) {
-    why::Case run{schedule, record, replay.log.get(), replay.provenance.get(), {}, &told};
-    if (is_cheap) run.event = told_event(replay, failure.event);
-    bool is_over_budget = !is_cheap || failure.expected || 2 * faults.size() * cost > kRerunEvents;
+    why::Case run = case_of(schedule, record, replay, failure);
+    const auto first = std::ranges::find(record.violations, failure.name, &Violation::invariant);
+    const Violation* const violation = first == record.violations.end() ? nullptr : &*first;
+    const Labels early =
+        fired_by(why::symptom_of(schedule, record, failure, violation).at, faults, original);
+    bool is_over_budget = !is_cheap || failure.expected || 2 * early.size() * cost > kRerunEvents;
     const auto fails = [&](const Labels& kept) {
       is_over_budget |= !reruns.contains(kept) && spent + cost > kRerunEvents;
       if (is_over_budget) return false;
@@ -63,23 +118,22 @@ void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& re
       spent += is_new ? std::max(cost, rerun->second.events) : 0;
       return outcome_of(rerun->second, original, failure.name).result == Explanation::Result::fails;
     };
-    run.minimal_sets = causes_among(faults, fails, [&] { return is_over_budget; });
-    const bool is_violation =
-        std::ranges::count(record.violations, failure.name, &Violation::invariant) != 0;
-    const std::string& name = is_violation ? failure.name : failure.says;
-    record.causes[name] =
-        why::diagnose(run, failure, operations_in(record, failure, SIZE_MAX)).summary;
-    if (!run.minimal_sets.empty()) record.confirmed[name] = run.minimal_sets;
+    if (early == faults || fails(early))
+      run.minimal_sets = causes_among(early, fails, [&] { return is_over_budget; });
+    const std::string& key = violation != nullptr ? failure.name : failure.says;
+    store_cause(key, why::diagnose(run, failure, violation), record);
+    if (!run.minimal_sets.empty()) record.confirmed[key] = run.minimal_sets;
   }
-  for (const std::string& missed : record.unmet) {
-    const Diagnosis held = record.diagnosis_of(missed);
-    if (held.code != unmet::kHeld.code) continue;
-    const std::string name = held.field("cause");
-    record.causes[missed] =
-        std::ranges::count(record.guarantees, name) != 0 ? "these settings guarantee " + name
-        : record.unjudged.contains(name) ? "it had nothing to check: " + record.unjudged.at(name)
-                                         : "the steps of this seed did not lead to a violation";
-  }
+  explain_absent_violations(record);
+}
+
+FailureCause observed_cause(const Schedule& schedule, const RunOptions& given,
+                            const RunRecord& record, const Violation& violation) {
+  const Explanation::Failure failure{violation.invariant, violation.says, violation.at,
+                                     violation.event, violation.expected};
+  const explaining::Recording replay =
+      replay_of(schedule, options_for_reruns(given), record, why::is_of_rule(failure));
+  return why::diagnose(case_of(schedule, record, replay, failure), failure, &violation);
 }
 
 }  // namespace rejoin::sim

@@ -116,6 +116,13 @@ Labels suspects_of(const Schedule& schedule, const Summary& original) {
   return out;
 }
 
+Labels fired_by(MonotonicTime time, Labels steps, const Summary& original) {
+  std::erase_if(steps, [&](const std::string& label) {
+    return !original.fired.contains(label) || original.fired.at(label).at > time;
+  });
+  return steps;
+}
+
 Labels with_cures(Labels removed, const Summary& original) {
   const auto is_removed = [&removed](const std::string& label) { return has(removed, label); };
   for (const auto& [label, step] : original.fired) {

@@ -50,8 +50,9 @@ struct Summary {
   std::string verdict_says{};
   std::string digest{};  // empty: the run took its process along
   bool is_unknown = false;
+  std::map<std::string, MonotonicTime> symptoms{};  // by failure; known only of the original
   REJOIN_FIELDS(is_unknown, failures, unjudged, fired, unfired, pinned, end, events, verdict_says,
-                digest)
+                digest, symptoms)
 
   [[nodiscard]] const Explanation::Failure* find(const std::string& name) const;
 };
@@ -65,6 +66,8 @@ struct Summary {
 // The faults that reruns may remove. An operator's cures are none: without them, any fault could
 // seem to cause the failure.
 [[nodiscard]] Labels suspects_of(const Schedule& schedule, const Summary& original);
+// Returns those of the steps that had fired by that time.
+[[nodiscard]] Labels fired_by(MonotonicTime time, Labels steps, const Summary& original);
 // Adds the restarts that have nothing to cure without these faults, and would be faults themselves.
 [[nodiscard]] Labels with_cures(Labels removed, const Summary& original);
 

@@ -156,6 +156,8 @@ void CausalLog::on_event(const TraceEvent& event) {
     hearing_ = &quorum;
   } else if (got->kind == OperationMessage::read) {
     note_look(got->id, node_at(event.host), now, got->attempt);
+  } else if (got->kind == OperationMessage::request && writes_.contains(got->id)) {
+    writes_.at(got->id).tries.push_back({node_at(event.host), got->attempt, now});
   } else if (got->kind == OperationMessage::request && reads_.contains(got->id)) {
     note_look(got->id, node_at(event.host), now, got->attempt);
     Quorum& quorum = reads_.at(got->id).quorums[node_at(event.host)];
@@ -202,7 +204,12 @@ CausalLog::Transfer* CausalLog::end_transfer(Instant now, Address from, Address 
 void CausalLog::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                         const Fact& fact) {
   world_.absorb(at, event, source, fact);
-  Noted noted{.at = at, .event = event, .node = source.node, .who = {}, .fact = fact};
+  Noted noted{.at = at,
+              .event = event,
+              .node = source.node,
+              .who = {},
+              .fact = fact,
+              .is_twin = source.twin};
   if (!source.client.is_none()) noted.who = to_name(source.client);
   if (!source.node.is_none()) noted.who = (source.twin ? "twin of " : "") + to_name(source.node);
   if (source.node.is_none()) {

@@ -6,7 +6,7 @@
 // 2. Every list is in the order of the run.
 // 3. Messages appear only if the system can interpret them (System::interpret).
 //
-// Not here: the analysis and its sentences (why.hpp).
+// Not here: the analysis (why.hpp).
 #pragma once
 
 #include <cstdint>
@@ -47,6 +47,7 @@ class CausalLog : public TraceSink {
     NodeId node;      // none for a client or the simulator
     std::string who;  // `node-3`, `twin of node-3`, `client-1`; empty for the simulator
     Fact fact;
+    bool is_twin = false;
   };
   // One node's copy of one key, from `cause` on.
   struct Copy {
@@ -66,6 +67,13 @@ class CausalLog : public TraceSink {
     Instant ended{};
     std::optional<DropReason> reason{};  // of a lost one; none: it was corrupted
   };
+  // A client's request arrives at a coordinator.
+  struct Try {
+    NodeId coordinator;
+    std::uint32_t attempt = 0;
+    Instant arrived;
+  };
+
   struct Write {
     std::vector<NodeId> owners;  // according to its coordinator
     Version version{};           // the highest that it was sent with; retries may differ
@@ -73,6 +81,7 @@ class CausalLog : public TraceSink {
     std::vector<Transfer> transfers;
     std::vector<Noted> facts;  // replicas that rejected it, twins that stored it, and its hints
     LogIndex entry{};          // in the Raft log of its partition
+    std::vector<Try> tries{};
   };
   struct Node {
     std::vector<Span> down;      // includes the time before its first start

@@ -1,368 +1,429 @@
-// Chooses the write, operation or event behind a failure.
+// Chooses the analysis that fits a failure.
 #include "sim/run/causes/diagnose.hpp"
 
-#include "model/text/listing.hpp"
+#include <algorithm>
+
+#include "model/unmet.hpp"
+#include "sim/faults/fault.hpp"
+#include "sim/invariants/cited.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/evidence.hpp"
-#include "sim/invariants/raft_shadow.hpp"
-#include "sim/run/causes/why_parts.hpp"
+#include "sim/run/causes/analyses.hpp"
+#include "sim/run/causes/subjects.hpp"
 
 namespace rejoin::sim::why {
 
 namespace {
 
-struct Inquest {
-  const Case& run;
-  const Explanation::Failure& failure;
-  std::vector<const Operation*> named;  // the most telling first
-  const Violation* violation = nullptr;
+class Diagnoser {
+ public:
+  Diagnoser(const Case& run, const Explanation::Failure& failure, const Violation* violation,
+            MonotonicTime symptom)
+      : run_(run), failure_(failure), violation_(violation), symptom_(symptom) {}
 
-  // The operations that a missed expectation or a failed rate is about, which no text lists.
-  void add_subjects(const std::string& subject) {
-    const auto step = std::ranges::find(run.schedule.timeline, subject, &Step::label);
-    const auto* const operate =
-        step == run.schedule.timeline.end() ? nullptr : std::get_if<action::Operate>(&step->action);
-    const bool counts_failures =
-        operate == nullptr &&
-        (subject.starts_with("unavailable") || subject.find("operations") != std::string::npos ||
-         subject == "acknowledged_writes");
-    const bool is_latency = operate == nullptr && subject.find("latency") != std::string::npos;
-    if (operate != nullptr) named.clear();
-    for (const Operation& each : run.record.history) {
-      const bool is_stale = run.log != nullptr && run.log->read(each.id).missed != RequestId{} &&
-                            (subject == "stale_reads" || subject == "missing_reads");
-      if (operate != nullptr
-              ? each.label == subject && each.result != operate->expect
-              : each.invoked <= failure.at && (is_stale || (counts_failures && is_unserved(each)) ||
-                                               (is_latency && each.returned &&
-                                                (subject == "latency of " + each.label ||
-                                                 subject.starts_with(to_name(each.kind))))))
-        named.push_back(&each);
+  // The client has rejected a response, and that explains the failure.
+  [[nodiscard]] Links rejection() const {
+    std::string reason = field(kFieldRejected);
+    // A count of failed operations names none of them.
+    if (reason.empty() && about_.missed.code == unmet::kMetric.code && about_.is_about_time &&
+        run_.record.faults.empty() && !named_.empty() && is_unserved(*named_.front()) &&
+        !is_too_rare()) {
+      const auto warning =
+          std::ranges::find(run_.record.diagnoses, kCodeReplyRejected, &Diagnosis::code);
+      if (warning != run_.record.diagnoses.end()) reason = warning->field(kFieldRejected);
     }
-    if (is_latency)
-      std::ranges::stable_sort(named, std::greater(), [](const Operation* each) {
-        return *each->returned - each->invoked;
-      });
-    is_about_time = counts_failures || is_latency ||
-                    (operate != nullptr && !named.empty() && is_unserved(*named.front())) ||
-                    subject.ends_with("-serves") || subject == "last-reads-answered";
+    return reason.empty() ? Links{} : tree({.kind = Kind::reply_rejected, .quote = reason});
   }
-  bool is_about_time = false;
 
-  // A fault need not have touched every operation that failed, so it looks at a sample.
-  [[nodiscard]] std::string of_waiting() const {
+  [[nodiscard]] Links evidence() const {
+    if (is_too_rare()) return tree({.kind = Kind::too_rare, .at = symptom_, .name = about_.name});
+    if (run_.log == nullptr || !run_.log->world().shows_stores()) return of_timeline({});
+    if (run_.provenance == nullptr)
+      return of_timeline(about_.is_about_time ? Links{} : with_origins(run_, of_data()));
+    // The first analysis that has evidence gives the cause.
+    for (const auto analysis :
+         {&Diagnoser::of_rule, &Diagnoser::of_second_cluster, &Diagnoser::of_waiting,
+          &Diagnoser::of_data, &Diagnoser::of_answer, &Diagnoser::of_member, &Diagnoser::of_leaders,
+          &Diagnoser::of_copies, &Diagnoser::of_recovery}) {
+      if (const Links out = (this->*analysis)(); !out.empty()) return with_origins(run_, out);
+    }
+    return of_timeline({});
+  }
+
+ private:
+  [[nodiscard]] std::string field(const std::string& name) const {
+    if (violation_ == nullptr) return about_.missed.field(name);
+    return violation_->fields.contains(name) ? violation_->fields.at(name) : "";
+  }
+  [[nodiscard]] bool has_code(std::string_view code) const {
+    return violation_ != nullptr && violation_->code == code;
+  }
+  [[nodiscard]] const Operation* operation(const std::string& name) const {
+    return operation_in(about_, violation_, name);
+  }
+
+  // Whether a metric counts less trouble than the file expects. That trouble is then not the cause.
+  [[nodiscard]] bool is_too_rare() const {
+    const std::string& metric = about_.name;
+    const auto bound = run_.schedule.expect.metrics.find(metric);
+    return bound != run_.schedule.expect.metrics.end() && run_.record.metrics.contains(metric) &&
+           metric != "acknowledged_writes" && metric != "operations_per_s" &&
+           run_.record.metrics.at(metric) < std::max(bound->second.at_least, bound->second.equals);
+  }
+
+  // ---- Operations that were slow or unanswered ----
+
+  // A fault need not have touched every operation that failed, so this looks at a sample.
+  [[nodiscard]] Links of_waiting() const {
     constexpr std::size_t kSample = 16;
-    std::string first;
-    for (std::size_t i = 0; i < named.size(); i += named.size() / kSample + 1) {
-      const Chain chain = of_operation(run, *named[i]);
-      if (chain.reaches_fault) return chain.says + aftermath(*named[i]);
-      if (first.empty()) first = chain.says;
+    Links first;
+    for (std::size_t i = 0; about_.is_about_time && i < named_.size();
+         i += named_.size() / kSample + 1) {
+      Links links = of_operation(run_, *named_[i]);
+      if (reaches_fault(with_origins(run_, links))) {
+        append(links, lasting_harm(*named_[i]));
+        return links;
+      }
+      if (first.empty()) first = links;
     }
     return first;
   }
 
   // An overload can outlast its fault. Most operations then fail for another reason than the first.
-  [[nodiscard]] std::string aftermath(const Operation& first) const {
-    const Operation& typical = *named[named.size() / 2];
+  [[nodiscard]] Links lasting_harm(const Operation& first) const {
+    const Operation& typical = *named_[named_.size() / 2];
     const bool is_calm = std::ranges::all_of(
-        run.record.faults, [&](const FaultRecord& each) { return each.until < typical.invoked; });
-    const Chain later = of_operation(run, typical);
-    return is_calm && first.invoked < typical.invoked && !later.reaches_fault
-               ? ". After the faults, " + later.says
-               : "";
+        run_.record.faults, [&](const FaultRecord& each) { return each.until < typical.invoked; });
+    if (!is_calm || typical.invoked <= first.invoked) return {};
+    const Links later = of_operation(run_, typical);
+    if (reaches_fault(with_origins(run_, later)) ||
+        (about_.is_latency && !has_kind(later, Kind::queued)))
+      return {};
+    return tree({.kind = Kind::after_faults}, later);
   }
 
-  [[nodiscard]] ReadDiagnosis of_write(const Operation& write, Violation seen) const {
-    ReadDiagnosis out = why_nodes_lack(*run.log, write, seen);
-    const bool may_be_overwritten = failure.name == "acknowledged-writes-survive" &&
-                                    run.record.replicate == "primary" && !write.id.client.is_none();
-    // A newer write can hide that a failover has lost this one, so it looks at each failover.
-    for (const auto& each : run.log->promotions(run.log->world().partition_of_key(write.key),
-                                                {kForever, UINT64_MAX})) {
+  // ---- Writes that were missed or lost ----
+
+  [[nodiscard]] Links of_write(const Operation& write, Violation seen) const {
+    const CausalLog& log = *run_.log;
+    Links out = why_nodes_lack(log, write, seen);
+    const bool is_loss = failure_.name == "acknowledged-writes-survive";
+    const bool may_be_overwritten =
+        is_loss && run_.record.replicate == "primary" && !write.id.client.is_none();
+    // A newer write can hide that a failover has lost this one, so this looks at each failover.
+    for (const auto& each :
+         log.promotions(log.world().partition_of_key(write.key), {failure_.at, failure_.event})) {
+      const auto is_of_it = [&each](const Links& links) {
+        return links.size() > 1 && links[1].at == each.when.at;
+      };
       if (write.result != ResultKind::ok || each.when.at < write.returned) continue;
-      const bool is_known = !out.causes.empty() && out.causes.front().at == each.when.at;
-      if (is_known || (!out.summary.empty() && !may_be_overwritten)) break;
+      if (is_of_it(out) || (!out.empty() && !may_be_overwritten)) break;
       std::tie(seen.at, seen.event, seen.node) = std::tie(each.when.at, each.when.event, each.node);
-      if (ReadDiagnosis then = why_nodes_lack(*run.log, write, seen);
-          !then.causes.empty() && then.causes.front().at == each.when.at)
-        return then;
+      if (Links then = why_nodes_lack(log, write, seen); is_of_it(then)) return then;
     }
-    if (!out.summary.empty() || failure.name != "acknowledged-writes-survive") return out;
+    if (!out.empty() || !is_loss) return out;
     // Without a failover, the loss is last visible when the key is written again.
-    for (const Operation* later : named) {
+    for (const Operation* later : named_) {
       if (!changes_key(later->kind) || !write.returned || later->invoked < *write.returned)
         continue;
       seen.at = later->invoked;
-      for (const Noted& each : run.log->facts()) {
+      for (const Noted& each : log.facts()) {
         if (each.at <= seen.at) seen.event = each.event;
       }
-      return why_nodes_lack(*run.log, write, seen);
+      return why_nodes_lack(log, write, seen);
     }
     return out;
   }
 
-  [[nodiscard]] ReadDiagnosis of_data(const std::string& subject) const {
-    const World& world = run.log->world();
-    for (const Operation* read : named) {
-      if (const Operation* const missed = world.find_write(run.log->read(read->id).missed))
-        return why_read_missed(*run.log, *read, *missed);
-    }
+  [[nodiscard]] Links of_read(const Operation& read) const {
+    const CausalLog& log = *run_.log;
+    const Operation* const older = operation("older");
+    const Operation* const newer = operation("newer");
+    if (older != nullptr && newer != nullptr)
+      return retried_write(log, *older, *newer, log.read(read.id).returned);
     // The log takes a server's word for the writes that its answer shows, and the checker does not.
-    if (const auto read = std::ranges::find(named, OperationKind::read, &Operation::kind);
-        read != named.end())
-      return violation != nullptr && violation->fields.contains("missed") &&
-                     changes_key(named.front()->kind)
-                 ? why_read_missed(*run.log, **read, *named.front())
-                 : ReadDiagnosis{};
+    if (const Operation* const missed = operation("missed"))
+      return why_read_missed(log, read, *missed);
+    // A read can miss several writes, and the cause should be about the one that the symptom cites.
+    for (const Operation* each : named_) {
+      const auto is_older = [&](RequestId seen) { return log.world().older(seen, each->id); };
+      if (changes_key(each->kind) && each->key == read.key && each->result == ResultKind::ok &&
+          each->returned < read.invoked && !read.observed.empty() &&
+          std::ranges::all_of(read.observed, is_older) && log.read(read.id).missed != RequestId{})
+        return why_read_missed(log, read, *each);
+    }
+    for (const Operation* each : named_) {
+      const Operation* const missed = log.world().find_write(log.read(each->id).missed);
+      if (missed != nullptr && each->returned <= symptom_)
+        return why_read_missed(log, *each, *missed);
+    }
+    for (const Operation* each : named_) {
+      if (Links out = repeated_write(log, *each, log.read(read.id).returned); !out.empty())
+        return out;
+    }
+    // An earlier read may have shown a write that was not acknowledged yet.
+    for (const Operation* each : named_) {
+      if (each->observed.empty() || each->observed == read.observed || each->key != read.key ||
+          each->returned > read.invoked)
+        continue;
+      if (const Operation* const seen = log.world().find_write(each->observed.front()))
+        return why_read_missed(log, read, *seen);
+    }
+    return {};
+  }
+
+  [[nodiscard]] Links of_first_loss() const {
+    const World& world = run_.log->world();
     for (const KeyHistory* history : world.histories()) {
-      if (subject != "lost_writes") break;
       const WriteFate loss = world.durability().fate_of(world, *history, /*is_over=*/true);
       if (loss.state != WriteFate::State::lost) continue;
       Violation seen;
-      seen.at = loss.when ? loss.when->at : failure.at;
-      seen.event = loss.when ? loss.when->event : failure.event;
+      seen.at = loss.when ? loss.when->at : failure_.at;
+      seen.event = loss.when ? loss.when->event : failure_.event;
       return of_write(*loss.write, seen);
     }
-    if (violation == nullptr) return {};
-    std::vector<const Operation*> writes = named;
-    // The history has no preloaded writes.
-    const KeyHistory* const history = world.history_of(violation->key);
+    return {};
+  }
+
+  [[nodiscard]] Links of_data() const {
+    const World& world = run_.log->world();
+    if (const auto read = std::ranges::find(named_, OperationKind::read, &Operation::kind);
+        read != named_.end())
+      return of_read(**read);
+    if (about_.name == "lost_writes") return of_first_loss();
+    if (violation_ == nullptr) return {};
+    std::vector<const Operation*> writes = named_;
+    // The history has no preloaded writes, and that of a long run none of a workload.
+    for (const RequestId id :
+         named_.empty() ? cited_requests(*violation_) : std::vector<RequestId>()) {
+      if (const Operation* const write = world.find_write(id)) writes.push_back(write);
+    }
+    const KeyHistory* const history = world.history_of(violation_->key);
     if (history != nullptr && !history->writes.empty() &&
         history->writes.front().id.client.is_none())
       writes.push_back(&history->writes.front());
     for (const Operation* write : writes) {
-      ReadDiagnosis out = of_write(*write, *violation);
-      if (out.summary.empty()) continue;
-      if (failure.name == "replicas-converge" && violation->code == "diverged" &&
-          out.summary.find(to_name(violation->node)) == std::string::npos)
-        out.summary =
-            to_name(violation->node) + " has a write that another replica lacks: " + out.summary;
-      if (run.provenance == nullptr || !violation->is_final) return out;
-      const Chain election =
-          of_election(run, world.partition_of_key(write->key), {failure.at, failure.at});
-      if (!election.says.empty()) out.summary += sentence(election.says);
+      Links out = of_write(*write, *violation_);
+      if (out.empty()) continue;
+      const std::vector<Address> node{host_of(violation_->node)};
+      if (has_code("diverged") && std::ranges::count(out, node, &CauseLink::hosts) == 0)
+        out = tree({.kind = Kind::extra_write, .hosts = node}, out);
+      if (run_.provenance != nullptr && violation_->is_final)
+        append(out, of_election(run_, world.partition_of_key(write->key), {symptom_, symptom_}));
       return out;
     }
     return {};
   }
 
-  // The last event that changed the node's copy of the key, or the log that the failure names.
-  [[nodiscard]] std::string of_last_change(NodeId node, const Key& key, MonotonicTime until) const {
+  // ---- Rules and answers ----
+
+  // Returns the last event that changed the node's copy of the key, or the log that has failed.
+  [[nodiscard]] Links last_change(NodeId node, const Key& key, MonotonicTime until) const {
     const Noted* last = nullptr;
-    const auto is_early = [&](const Noted& each) {
-      return each.at <= until && each.event <= failure.event;
-    };
-    for (const auto& [holder, copies] : run.log->copies(key)) {
+    for (const auto& [holder, copies] : run_.log->copies(key)) {
       for (const CausalLog::Copy& copy : copies) {
-        if (holder == node && is_early(copy.cause)) last = &copy.cause;
+        if (holder == node && copy.cause.at <= until && copy.cause.event <= failure_.event)
+          last = &copy.cause;
       }
     }
-    const bool is_of_log = key.empty() && (failure.name.starts_with("raft-") ||
-                                           failure.name == "replica-states-match");
-    for (const Noted& each : run.log->facts()) {
-      const auto* const entry = std::get_if<fact::EntryAppended>(&each.fact);
-      if (!is_of_log || entry == nullptr || each.node != node || !is_early(each)) continue;
-      const std::string group = group_suffix(entry->group);
-      if (group.empty()
-              ? failure.says.find("partition-") == std::string::npos
-              : (failure.says + ")").find(group.substr(group.rfind(' '))) != std::string::npos)
-        last = &each;
-    }
-    if (last == nullptr)
-      return key.empty() || node.is_none() ? "" : to_name(node) + " had stored no write of " + key;
-    return "the last change of " + (key.empty() ? "the log" : key) + " on " + last->who +
-           " was at " + to_seconds_text(last->at) + ": " + run.words(*last);
-  }
-
-  // Of the first eviction, change of leader or repeated full copy.
-  [[nodiscard]] std::string of_incident(const std::string& subject) const {
-    const MembershipOptions& checks = run.schedule.node.membership;
-    std::map<PartitionId, NodeId> leaders;
-    std::string last;
-    for (const Noted& each : run.log->facts()) {
-      const auto* const removed = std::get_if<fact::MemberRemoved>(&each.fact);
-      const auto* const primary = std::get_if<fact::BecamePrimary>(&each.fact);
-      const auto* const leader = std::get_if<fact::BecameLeader>(&each.fact);
-      const auto* const copy = std::get_if<fact::FullCopyBegun>(&each.fact);
-      if (copy != nullptr && subject == "full_copies")
-        last = full_copies_for(*run.log, copy->follower, copy->partition, {});
-      NodeId silent;
-      if (removed != nullptr && (subject == "members_removed" ||
-                                 (subject == "no-false-eviction" && each.at == failure.at)))
-        silent = removed->node;
-      if (primary != nullptr && subject == "failovers")
-        silent = std::exchange(leaders[primary->partition], each.node);
-      if (leader != nullptr && leader->group == kClusterGroup && subject == "elections")
-        silent = std::exchange(leaders[{}], each.node);
-      if (silent.is_none()) continue;
-      if (silent == each.node && removed == nullptr)
-        return each.who + " was elected again at " + to_seconds_text(each.at);
-      const Duration detection = (checks.interval + checks.timeout) * (checks.failures + 1);
-      const Chain before =
-          obstacles(run, Address(each.node.value), {silent}, {each.at - detection, each.at});
-      return each.who + (removed != nullptr ? " removed " : " took over from ") + to_name(silent) +
-             " at " + to_seconds_text(each.at) +
-             (before.reaches_fault || (removed != nullptr && !before.says.empty())
-                  ? ", after " + before.says
-                  : "");
-    }
-    return last;
-  }
-
-  [[nodiscard]] static std::string some_files(std::vector<std::string> files) {
-    constexpr std::size_t kShown = 3;
-    if (const std::size_t all = files.size(); all > kShown + 1) {
-      files.resize(kShown);
-      files.push_back(count_text(all - kShown, "other file"));
-    }
-    return list_text(files);
-  }
-
-  // Without a replay, only the timeline is known: the write, and the faults from then on.
-  [[nodiscard]] std::string of_timeline() const {
-    constexpr std::size_t kShown = 3;
-    const auto write = std::ranges::find_if(
-        named, [this](const Operation* each) { return is_about_time || changes_key(each->kind); });
-    const Operation* const subject = write == named.end() ? nullptr : *write;
-    const Period time =
-        subject == nullptr
-            ? Period{failure.at, failure.at}
-            : Period{subject->invoked,
-                     subject->returned.value_or(subject->invoked + run.schedule.client.timeout)};
-    std::vector<std::string> then;
-    std::vector<std::string> later;
-    // Of an external system, the node that fails comes first, and then those that lost data.
-    const bool is_opaque = !capabilities_of(run.schedule).reports_internals;
-    const NodeId node = violation == nullptr || !is_opaque ? NodeId() : violation->node;
-    std::vector<Outage> outages = run.record.outages;
-    const auto damage = std::find_if(
-        run.record.outages.rbegin(), run.record.outages.rend(), [&](const Outage& each) {
-          return each.node == node && each.until <= failure.at && !each.lost_files.empty();
-        });
-    std::ranges::stable_sort(outages, {}, [&](const Outage& each) {
-      return std::pair(each.node != node, is_opaque && each.lost_files.empty());
+    const auto group =
+        key.empty() && violation_ != nullptr ? cited_group(*violation_) : std::nullopt;
+    for_each_fact<fact::EntryAppended>(run_, until, [&](const Noted& noted, const auto& entry) {
+      if (entry.group == group && noted.node == node && noted.event <= failure_.event)
+        last = &noted;
     });
-    for (const Outage& each : outages) {
-      // A program may stumble over a damaged file long after its restart.
-      const bool is_damage = subject == nullptr && damage != run.record.outages.rend() &&
-                             each.node == node && each.from == damage->from;
-      if (each.from > failure.at || (each.until < time.from && !is_damage) ||
-          !(each.step.empty() || run.may_blame(each.step)))
-        continue;
-      (each.from < time.until || subject == nullptr ? then : later)
-          .push_back(outage_text(run, each, failure.at) +
-                     (each.has_new_disk ? " and came back wiped or restored"
-                      : each.lost_files.empty()
-                          ? ""
-                          : " and lost unsynced data of " + some_files(each.lost_files)));
-    }
-    for (const FaultRecord& each : run.record.faults) {
-      if (each.at <= time.until && each.until > time.from && each.did != 0 &&
-          run.may_blame(each.label) &&
-          std::ranges::count(run.record.outages, each.label, &Outage::step) == 0)
-        then.push_back(each.what + run.blame(each.label));
-    }
-    std::string out = subject == nullptr || !changes_key(subject->kind) ? "" : opening(*subject);
-    for (auto [when, list] :
-         {std::pair(subject == nullptr
-                        ? ""
-                        : "at " + (out.empty() ? to_seconds_text(time.from) : "that time") + ", ",
-                    then),
-          {"afterwards, ", later}}) {
-      list.resize(std::min(list.size(), kShown));
-      if (!list.empty()) add_sentence(out, when + join(list, "; "));
-    }
+    CauseLink out{.kind = Kind::never_written, .hosts = {host_of(node)}, .name = key};
+    if (last == nullptr) return key.empty() || node.is_none() ? Links{} : tree(out);
+    out.kind = key.empty() ? Kind::last_append : Kind::last_change;
+    out.at = last->at;
+    out.quote = run_.words(*last);
+    return tree(out);
+  }
+
+  [[nodiscard]] Links of_rule() const {
+    if (violation_ == nullptr || !is_of_rule(failure_)) return {};
+    Links out = tree({.kind = Kind::rule_broken, .at = symptom_, .quote = run_.event});
+    append(out, last_change(violation_->node, violation_->key, symptom_));
     return out;
   }
 
-  [[nodiscard]] ReadDiagnosis evidence(const std::string& subject) const {
-    if (is_too_rare(subject))
-      return {.summary = "the run ended at " + to_seconds_text(failure.at) + ", before `" +
-                         subject + "` had reached that value"};
-    if (run.log == nullptr || !run.log->world().shows_stores()) return {.summary = of_timeline()};
-    if (violation != nullptr && run.provenance != nullptr && is_of_rule(failure)) {
-      const std::string change = of_last_change(violation->node, violation->key, failure.at);
-      return {.summary = "the rule was broken at " + to_seconds_text(failure.at) + ": " +
-                         run.event + (change.empty() ? "" : sentence(change))};
-    }
-    if (is_about_time) return {.summary = run.provenance == nullptr ? of_timeline() : of_waiting()};
-    if (ReadDiagnosis data = of_data(subject); !data.summary.empty()) return data;
-    if (run.provenance == nullptr) return {.summary = of_timeline()};
-    if (!named.empty() && named.front()->returned)
-      return {.summary = of_last_change(named.front()->served_by, named.front()->key,
-                                        *named.front()->returned)};
-    std::string out = of_incident(subject);
-    if (out.empty() && !failure.name.starts_with("expect-"))
-      out = of_unfinished(run, failure.at).says;
-    return {.summary = out.empty() ? of_timeline() : out};
+  [[nodiscard]] Links of_answer() const {
+    if (named_.empty() || !named_.front()->returned) return {};
+    const Operation& first = *named_.front();
+    return last_change(first.served_by, first.key, first.returned.value_or(symptom_));
   }
 
-  // The client's reason, if a response that it rejected explains the failure.
-  [[nodiscard]] std::string rejection(const Diagnosis& missed) const {
-    const Diagnosis::Fields& fields = violation != nullptr ? violation->fields : missed.fields;
-    if (fields.contains(kFieldRejected)) return fields.at(kFieldRejected);
-    // A count of failed operations names none of them.
-    if (missed.code != "metric" || !is_about_time || !run.record.faults.empty() || named.empty() ||
-        !is_unserved(*named.front()) || is_too_rare(missed.field(kFieldCause)))
-      return {};
-    const auto warning =
-        std::ranges::find(run.record.diagnoses, kCodeReplyRejected, &Diagnosis::code);
-    return warning == run.record.diagnoses.end() ? "" : warning->field(kFieldRejected);
+  // ---- Members and leaders ----
+
+  [[nodiscard]] Links of_second_cluster() const {
+    Links out;
+    if (!has_code("both-served") && !has_code("both-running")) return out;
+    for_each_fact<fact::ClusterFounded>(
+        run_, symptom_, [&](const Noted& noted, const auto& founded) {
+          out = tree({.kind = Kind::founded, .hosts = {host_of(noted.node)}, .at = noted.at});
+          const Duration wait = run_.schedule.node.membership.found_after;
+          if (founded.is_forced || wait == kNoLimit) return;
+          out.front().settings = {{"membership.found-after", rejoin::to_text(wait), {"never"}}};
+          std::vector<NodeId> others;
+          for (const auto& [id, node] : run_.log->world().nodes()) {
+            if (id != noted.node) others.push_back(id);
+          }
+          append_below(out, obstacles(run_, host_of(noted.node), others,
+                                      {noted.at - wait, noted.at}, Traffic::health));
+        });
+    return out;
   }
 
-  // Whether a metric counts less trouble than the file expects. That trouble is then not the cause.
-  [[nodiscard]] bool is_too_rare(const std::string& metric) const {
-    const auto bound = run.schedule.expect.metrics.find(metric);
-    return bound != run.schedule.expect.metrics.end() && run.record.metrics.contains(metric) &&
-           metric != "acknowledged_writes" && metric != "operations_per_s" &&
-           run.record.metrics.at(metric) < std::max(bound->second.at_least, bound->second.equals);
+  // Follows the first suspicion, or the first verdict, against a node that was running.
+  [[nodiscard]] Links of_false_alarm(fact::Health health) const {
+    for (const Noted& each : run_.log->facts()) {
+      const auto* const rumor = std::get_if<fact::HealthChanged>(&each.fact);
+      const auto* const check = std::get_if<fact::HealthChecked>(&each.fact);
+      NodeId target;
+      if (rumor != nullptr && rumor->health == health) target = rumor->target;
+      if (check != nullptr && check->is_down) target = check->target;
+      if (!target.is_none() && !span_at(run_.log->node(target).down, each.at))
+        return detection(run_, {each.node, target, each.at});
+    }
+    return {};
   }
 
-  [[nodiscard]] std::string confirmation(const std::string& said) const {
-    if (run.record.faults.empty())
-      return said.empty()
-                 ? "the timeline has no fault, so this follows from the settings and the workload"
-                 : "";
-    if (run.minimal_sets.empty()) {
-      if (said.empty()) return "the cause is unknown; `explain` looks for it with reruns";
-      return failure.expected ? "" : "this is an observation, which no rerun has confirmed";
+  [[nodiscard]] Links of_member() const {
+    if (about_.name == "false_suspicions") return of_false_alarm(fact::Health::suspect);
+    if (about_.name == "false_positives") return of_false_alarm(fact::Health::down);
+    if (has_code("healthy-member-removed")) return removal(run_, violation_->node, symptom_);
+    if (about_.missed.code == unmet::kCoreRemoved.code)
+      return removal(run_, node_from_name(field("node")), symptom_);
+    if (const NodeId member = node_from_name(field("member"));
+        !member.is_none() && violation_ != nullptr) {
+      if (has_code("eviction")) return removal(run_, member, symptom_);
+      const bool has_observer = !violation_->node.is_none() && violation_->node != member;
+      const HealthView view{has_observer ? violation_->node : leader_at(run_, symptom_), member,
+                            symptom_};
+      const Links silent =
+          obstacles(run_, host_of(view.observer), {member}, {symptom_, symptom_}, Traffic::health);
+      if (Links out = silent.empty() ? detection(run_, view) : Links{}; !out.empty()) return out;
+      Links out = silent;
+      append(out, nondetection(run_, view));
+      return out;
     }
-    if (run.minimal_sets.front().empty()) {
-      const auto repair = std::ranges::find(run.record.faults, "repair", &FaultRecord::fault);
-      return "the same check also fails without any fault, though possibly in another way" +
-             (repair == run.record.faults.end() || repair->at > failure.at
-                  ? ""
-                  : ", with the repair of `" + repair->label + "`");
-    }
-    const auto is_evident = [&](const std::string& step) {
-      return said.find(run.blame(step)) != std::string::npos;
-    };
-    const auto set_text = [&](const std::vector<std::string>& set) {
-      return join(set, " with ", [&](const std::string& step) {
-        const auto fault = std::ranges::find(run.record.faults, step, &FaultRecord::label);
-        const bool is_known = fault == run.record.faults.end() || is_evident(step);
-        return "step " + step +
-               (is_known || run.minimal_sets.size() > 1 || set.size() > 2
-                    ? ""
-                    : " (" + fault->what + ")");
-      });
-    };
-    // Each step takes a row of the table.
-    auto sets = run.minimal_sets;
-    const std::size_t most =
-        std::clamp<std::size_t>(std::ranges::min(sets, {}, std::ranges::size).size(), 4, 8);
-    const bool has_more =
-        std::erase_if(sets, [&](const auto& set) { return set.size() > most; }) != 0;
-    if (!has_more && sets.size() == 1 && sets[0].size() > 1 &&
-        !std::ranges::all_of(sets[0], is_evident))
-      return "reruns need all of these, if only for their timing: " + set_text(sets[0]);
-    return (sets.empty() || run.minimal_sets.size() == 1
-                ? "reruns confirm the cause: "
-                : "in reruns, the check as a whole fails with any one of these: ") +
-           join(sets, ", or ", set_text) + (has_more && !sets.empty() ? ", or " : "") +
-           (has_more ? "a large set of faults, which `explain` lists" : "");
+    return of_some_removal();
   }
+
+  // A count is explained by the first removal, and other work by the last.
+  [[nodiscard]] Links of_some_removal() const {
+    const bool is_count = about_.name == "members_removed" || about_.name == "partitions_moved";
+    MonotonicTime since = is_count ? MonotonicTime{} : kForever;
+    if (has_code("too-few-owners") && of_recovery().empty()) since = {};
+    if (const auto idle = parse_integer(field("idle_since_ns")); idle && !has_code("election"))
+      since = MonotonicTime(Duration(*idle));
+    std::optional<HealthView> chosen;
+    for_each_fact<fact::MemberRemoved>(run_, symptom_,
+                                       [&](const Noted& noted, const auto& removed) {
+                                         if (noted.at >= since && !(is_count && chosen))
+                                           chosen = {noted.node, removed.node, noted.at};
+                                       });
+    return chosen ? removal(run_, chosen->target, chosen->at) : Links{};
+  }
+
+  // Follows the first change of a leader that is not earlier than `since`.
+  [[nodiscard]] Links of_takeover(bool is_of_cluster, MonotonicTime since) const {
+    std::map<std::optional<PartitionId>, NodeId> leaders;
+    for (const Noted& each : run_.log->facts()) {
+      const auto* const primary = std::get_if<fact::BecamePrimary>(&each.fact);
+      const auto* const leader = std::get_if<fact::BecameLeader>(&each.fact);
+      if (each.at > symptom_) break;
+      if (is_of_cluster ? leader == nullptr || leader->group != kClusterGroup : primary == nullptr)
+        continue;
+      const auto partition = primary == nullptr ? std::nullopt : std::optional(primary->partition);
+      const NodeId former = std::exchange(leaders[partition], each.node);
+      if (former.is_none() || each.at < since) continue;
+      return tree({.kind = former == each.node ? Kind::reelected : Kind::took_over,
+                   .hosts = {host_of(each.node)},
+                   .peers = {host_of(former)},
+                   .at = each.at,
+                   .partition = partition},
+                  loss_of_role(run_, partition, {each.node, former, each.at}));
+    }
+    return {};
+  }
+
+  [[nodiscard]] Links of_leaders() const {
+    if (about_.name == "failovers" || about_.name == "elections")
+      return of_takeover(about_.name == "elections", {});
+    if (has_code("no-primary")) {
+      for (std::uint32_t p = 0; p < run_.record.partitions; ++p) {
+        if (to_name(PartitionId(p)) != field("partition")) continue;
+        const Links election = of_election(run_, PartitionId(p), {symptom_, symptom_});
+        return election.empty() ? no_failover(run_, PartitionId(p), {symptom_, symptom_})
+                                : election;
+      }
+    }
+    if (!has_code("election") && !has_code("map-change")) return {};
+    Links out = of_takeover(/*is_of_cluster=*/false, symptom_);
+    if (out.empty())
+      out = of_unrest(run_, {symptom_ - 3 * run_.schedule.node.raft.election.max, symptom_});
+    if (!out.empty()) return out;
+    if (has_code("map-change")) return of_false_alarm(fact::Health::down);
+    const std::vector<NodeId> nodes = cited_nodes(*violation_);
+    return nodes.empty()
+               ? out
+               : loss_of_role(run_, {}, {nodes.front(), leader_at(run_, symptom_ - 1ns), symptom_});
+  }
+
+  [[nodiscard]] Links of_copies() const {
+    const fact::FullCopyBegun* last = nullptr;
+    for_each_fact<fact::FullCopyBegun>(
+        run_, symptom_, [&last](const Noted& /*noted*/, const auto& copy) { last = &copy; });
+    if (last == nullptr || (about_.name != "full_copies" && !has_code("copy"))) return {};
+    return full_copies_for(*run_.log, last->follower, last->partition, {{}, symptom_});
+  }
+
+  [[nodiscard]] Links of_recovery() const {
+    return failure_.name.starts_with("expect-") ? Links{} : of_unfinished(run_, symptom_);
+  }
+
+  // ---- The timeline ----
+
+  // Adds the faults of that time to what is known of an external system's write.
+  [[nodiscard]] Links of_timeline(Links known) const {
+    if (reaches_fault(known)) return known;
+    const auto first = std::ranges::find_if(named_, [&](const Operation* each) {
+      if (!known.empty()) return cited(*each) == known.front().request;
+      return each->invoked <= symptom_ && (about_.is_about_time || changes_key(each->kind));
+    });
+    const Operation* const subject = first == named_.end() ? nullptr : *first;
+    const Operation* const read = operation("read");
+    if (known.empty() && subject != nullptr && changes_key(subject->kind))
+      known = tree(opening(*subject));
+    append(known,
+           circumstances(run_, {.subject = subject,
+                                .read = read != nullptr && is_answered_read(*read) ? read : nullptr,
+                                .node = violation_ == nullptr ? NodeId() : violation_->node,
+                                .symptom = symptom_}));
+    return known;
+  }
+
+  const Case& run_;
+  const Explanation::Failure& failure_;
+  const Violation* violation_;
+  MonotonicTime symptom_;
+  Subjects about_ = subjects_of(run_, failure_, violation_);
+  const std::vector<const Operation*>& named_ = about_.operations;
 };
+
+// A period that an analysis examines, such as a client's timeout, can reach beyond the symptom.
+Links until_symptom(const Links& links, MonotonicTime symptom) {
+  Links out;
+  std::uint32_t deepest = UINT32_MAX;
+  for (CauseLink each : links) {
+    if (each.depth > deepest) continue;
+    deepest = each.at > symptom ? each.depth : UINT32_MAX;
+    if (each.until > symptom) each.until.reset();
+    if (each.at <= symptom) out.push_back(std::move(each));
+  }
+  return out;
+}
 
 }  // namespace
 
@@ -378,32 +439,54 @@ bool Case::may_blame(const std::string& step) const {
           }));
 }
 
-ReadDiagnosis diagnose(const Case& run, const Explanation::Failure& failure,
-                       const std::vector<const Operation*>& named) {
-  const auto violation =
-      std::ranges::find(run.record.violations, failure.name, &Violation::invariant);
-  Inquest inquest{run,
-                  failure,
-                  {named.rbegin(), named.rend()},
-                  violation == run.record.violations.end() ? nullptr : &*violation};
-  for (const char* field : {"write", "missed"}) {
-    if (inquest.violation == nullptr || !violation->fields.contains(field)) continue;
-    std::ranges::stable_partition(inquest.named, [&](const Operation* each) {
-      return to_name(each->id) == violation->fields.at(field);
-    });
+void Case::blame(CauseLink& link, const std::string& step) const {
+  if (step.empty() || std::ranges::count(link.steps, step) != 0) return;
+  if (may_blame(step)) link.steps.push_back(step);
+  if (!minimal_sets.empty())
+    link.state = link.steps.empty() ? LinkState::not_needed : LinkState::confirmed;
+}
+
+FailureCause::Symptom symptom_of(const Schedule& schedule, const RunRecord& record,
+                                 const Explanation::Failure& failure, const Violation* violation) {
+  const Subjects about = subjects_of({schedule, record}, failure, violation);
+  const Operation* shown = operation_in(about, violation, "read");
+  if (shown == nullptr) shown = operation_in(about, violation, "request");
+  if (shown == nullptr && about.is_of_step && !about.operations.empty())
+    shown = about.operations.front();
+  // A history is checked when the run ends, but its last operation in the evidence has spoiled it.
+  if (shown == nullptr && violation != nullptr && violation->diagram.kind != Diagram::Kind::none &&
+      !about.operations.empty())
+    shown = std::ranges::max(about.operations, {}, &Operation::returned);
+  if (shown == nullptr) return {failure.at};
+  if (!about.is_about_time && violation != nullptr && violation->fields.contains("request"))
+    return {failure.at, cited(*shown)};  // Its effect may come after its answer.
+  return {std::min(failure.at, shown->returned.value_or(shown->invoked + schedule.client.timeout)),
+          cited(*shown)};
+}
+
+FailureCause diagnose(const Case& run, const Explanation::Failure& failure,
+                      const Violation* violation) {
+  FailureCause out{.failure = failure.name,
+                   .symptom = symptom_of(run.schedule, run.record, failure, violation)};
+  const Diagnoser diagnoser(run, failure, violation, out.symptom.at);
+  out.links = diagnoser.rejection();
+  if (!out.links.empty()) return out;
+  out.links = until_symptom(diagnoser.evidence(), out.symptom.at);
+  if (run.record.faults.empty() || run.record.faults.front().at > out.symptom.at) {
+    out.reruns = FailureCause::Reruns::no_faults;
+    return out;
   }
-  const Diagnosis missed = run.record.diagnosis_of(failure.says);
-  const std::string subject =
-      missed.code == "measurement"
-          ? missed.field("excess")
-          : failure.name.substr(failure.name.starts_with("expect-") ? failure.name.find('-') + 1
-                                                                    : 0);
-  inquest.add_subjects(subject);
-  if (const std::string reason = inquest.rejection(missed); !reason.empty())
-    return {.summary = "the server responded, but rejoin's client rejected that: " + reason};
-  ReadDiagnosis out = inquest.evidence(subject);
-  if (const std::string end = inquest.confirmation(out.summary); !end.empty())
-    add_sentence(out.summary, end);
+  if (!failure.expected) out.reruns = FailureCause::Reruns::skipped;
+  if (run.minimal_sets.empty()) return out;
+  out.reruns = FailureCause::Reruns::done;
+  out.minimal_sets = run.minimal_sets;
+  for (const FaultRecord& each : run.record.faults) {
+    if (run.may_blame(each.label)) out.step_quotes[each.label] = each.what;
+    if (run.minimal_sets.front().empty() && each.at <= out.symptom.at &&
+        Faults::find(each.fault)->traits.orders_repair &&
+        !has_kind(out.links, Kind::repair_ordered))
+      out.links.push_back({.kind = Kind::repair_ordered, .at = each.at, .name = each.label});
+  }
   return out;
 }
 

@@ -1,172 +1,312 @@
 // The last link of a chain: for each node that did not answer, the fault or setting that cost the
 // most time. Faults that reruns have confirmed come first.
-#include "model/text/listing.hpp"
-#include "sim/invariants/evidence.hpp"
-#include "sim/run/causes/diagnose.hpp"
-#include "sim/run/causes/why_parts.hpp"
+#include <algorithm>
+#include <set>
+
+#include "sim/run/causes/analyses.hpp"
 
 namespace rejoin::sim::why {
 
 namespace {
 
 struct Obstacle {
-  bool is_blamed = false;
   Duration cost{};
-  std::string says{};
-  NodeId node{};
+  Links links{};
 };
 
-std::string act_text(const Provenance::Act& act) {
-  using enum Interference::Kind;
-  const std::string messages = "messages from " + to_name(act.from) + " to " + to_name(act.to);
-  const std::string host = to_name(act.to);
-  const std::string delay = to_rounded_text(act.delay);
-  switch (act.kind) {
-    case cut:
-      return messages + " were cut off";
-    case lost:
-      return "messages that " + to_name(act.from) + " exchanged with " + host + " were lost" +
-             (act.effect.is_none() ? " (the setting `loss`)" : "");
-    case held:
-      return messages + " were held back";
-    case delayed:
-    case slow_link:
-      return messages + " were delayed by up to " + delay;
-    case paused:
-      return host + " was paused";
-    case slow_host:
-      return host + " took " + delay + " for an event";
-    case queued:
-      return "messages waited up to " + delay + " in the queue of " + host + " (`host.service`)";
-    case slow_disk:
-      return "an operation on the disk of " + host + " needed " + delay +
-             (act.effect.is_none() ? " (`disk`)" : "");
-  }
-  return {};
-}
-
-// Of the slowest message, if no fault accounts for more time.
-std::string transit_text(const Case& run, const Provenance::Message& slow, Duration took) {
-  std::uint64_t ahead = 0;
-  for (const Provenance::Message& each : run.provenance->messages) {
-    if (each.purpose == Purpose::repair && (each.from == slow.from || each.to == slow.to) &&
-        &each < &slow && each.ended > slow.sent)
-      ahead += each.bytes;
-  }
-  return "a message from " + to_name(slow.from) + " to " + to_name(slow.to) + " at " +
-         to_seconds_text(slow.sent) +
-         (slow.ended == kForever ? " never arrived"
-                                 : " was under way for " + to_rounded_text(took)) +
-         (ahead < 1024 ? "" : ", behind " + std::to_string(ahead / 1024) + " KiB of repair data");
-}
-
-Obstacle worst_between(const Case& run, Address host, NodeId node, Period time) {
-  const Address peer(node.value);
-  const Duration whole = time.until - time.from + 1ns;
-  Obstacle worst;
-  Obstacle unneeded;  // by a fault that is in no minimal set
-  const auto offer = [&](const std::string& step, Duration cost, const auto& says) {
-    const bool is_blamed = run.may_blame(step);
-    Obstacle& rival = is_blamed || step.empty() ? worst : unneeded;
-    if (run.minimal_sets.empty() || is_blamed == rival.is_blamed ? cost > rival.cost : is_blamed)
-      rival = {is_blamed, cost, says(), node};
+CauseLink act_link(const Provenance::Act& act) {
+  CauseLink out{.hosts = {act.from}, .at = act.at};
+  if (act.from != act.to) out.peers = {act.to};
+  const auto as = [&](Kind kind, const char* setting = nullptr) {
+    out.kind = kind;
+    if (kind != Kind::paused && kind != Kind::held && act.delay != 0ns) out.duration = act.delay;
+    if (setting != nullptr && act.effect.is_none()) out.settings = {{setting}};
+    return out;
   };
-  const std::optional<Span> outside = span_at(run.log->node(node).outside, time.from);
-  for (const Outage& each : run.record.outages) {
-    if (each.node != node || each.from > time.until) continue;
-    if (each.until > time.from) {
-      offer(each.step, std::min(each.until, time.until) - std::max(each.from, time.from) + 1ns,
-            [&] { return outage_text(run, each, time.until); });
-    } else if (each.has_new_disk && !is_client(host) &&
-               run.log->repaired_at(node, each.until) > time.until) {
-      offer(run.may_blame(each.step) ? each.step : each.ended_by, whole, [&] {
-        return to_name(node) + " had come back wiped or restored at " +
-               to_seconds_text(each.until) + run.blame(each.ended_by);
-      });
+  switch (act.kind) {
+    case Interference::Kind::cut:
+      return as(Kind::cut);
+    case Interference::Kind::lost:
+      return as(Kind::lost, "network.loss");
+    case Interference::Kind::held:
+      return as(Kind::held);
+    case Interference::Kind::delayed:
+    case Interference::Kind::slow_link:
+      return as(Kind::delayed);
+    case Interference::Kind::paused:
+      return as(Kind::paused);
+    case Interference::Kind::slow_host:
+      return as(Kind::slow_host);
+    case Interference::Kind::queued:
+      return as(Kind::queued, "host.service");
+    case Interference::Kind::slow_disk:
+      return as(Kind::slow_disk, "disk");
+  }
+  return out;
+}
+
+// Offers round rates that leave most of the network to clients.
+CitedSetting lower_throttle(const Schedule& schedule) {
+  const std::uint64_t throttle = schedule.node.sync.throttle_bytes_per_s;
+  const std::uint64_t rate = throttle != 0 ? throttle : schedule.network.bandwidth_bytes_per_s;
+  CitedSetting out{"fetch.throttle", rejoin::to_text(ParamValue(Size{throttle}))};
+  for (const std::uint64_t kilobytes : {rate / 5'000, rate / 20'000}) {
+    if (kilobytes == 0) continue;
+    out.alternatives.push_back(kilobytes < 1000 ? std::to_string(kilobytes) + "kB"
+                                                : std::to_string(kilobytes / 1000) + "MB");
+  }
+  return out;
+}
+
+// Finds the worst obstacle between a host and one node.
+class ObstacleSearch {
+ public:
+  ObstacleSearch(const Case& run, Address host, NodeId node, Period time, Traffic traffic)
+      : run_(run), host_(host), node_(node), time_(time), traffic_(traffic) {}
+
+  Obstacle worst() {
+    offer_outages();
+    offer_acts();
+    const std::optional<Span> outside = span_at(run_.log->node(node_).outside, time_.from);
+    if (outside && host_ != peer_ && traffic_ == Traffic::data)
+      offer("", whole_, {.kind = Kind::outside, .hosts = {peer_}, .at = outside->from});
+    offer_messages();
+    if (unneeded_.cost <= std::max(worst_.cost, whole_ / 2) && !worst_.links.empty()) return worst_;
+    if (!reaches_fault(worst_.links)) return {unneeded_.cost / 2, unneeded_.links};
+    append(worst_.links, unneeded_.links);
+    return worst_;
+  }
+
+ private:
+  // Returns true if this is now the worst one.
+  bool offer(const std::string& step, Duration cost, CauseLink link) {
+    const bool is_blamed = run_.may_blame(step);
+    Obstacle& rival = is_blamed || step.empty() ? worst_ : unneeded_;
+    const bool by_cost = run_.minimal_sets.empty() || is_blamed == reaches_fault(rival.links);
+    if (by_cost ? cost <= rival.cost : !is_blamed) return false;
+    run_.blame(link, step);
+    rival = {cost, tree(std::move(link))};
+    return true;
+  }
+
+  [[nodiscard]] bool is_between(const auto& each) const {
+    return (each.from == host_ && each.to == peer_) || (each.from == peer_ && each.to == host_);
+  }
+  [[nodiscard]] bool is_in_question(const Provenance::Message& each) const {
+    return each.sent >= time_.from && each.sent <= time_.until && is_between(each);
+  }
+
+  // A new disk stands in the way until its node is a member again, and has its data.
+  [[nodiscard]] bool lacks_state(const Outage& outage) const {
+    if (!outage.has_new_disk || is_client(host_)) return false;
+    const bool has_rejoined = std::ranges::any_of(
+        run_.log->node(node_).outside,
+        [&](const Span& each) { return each.until >= outage.until && each.until <= time_.from; });
+    const bool needs_data = traffic_ == Traffic::data && !run_.record.replicate.empty();
+    return (!has_rejoined || needs_data) &&
+           run_.log->repaired_at(node_, outage.until) > time_.until;
+  }
+
+  void offer_outages() {
+    for (const Outage& each : run_.record.outages) {
+      if (each.node != node_ || each.from > time_.until) continue;
+      if (each.until > time_.from)
+        offer(each.step, std::min(each.until, time_.until) - std::max(each.from, time_.from) + 1ns,
+              outage_link(run_, each, time_.until));
+      if (each.until <= time_.until && lacks_state(each))
+        offer(run_.may_blame(each.ended_by) ? each.ended_by : each.step,
+              time_.until - std::max(each.until, time_.from),
+              {.kind = Kind::new_disk, .hosts = {peer_}, .at = each.until});
     }
   }
-  const auto is_between = [&](const auto& each) {
-    return (each.from == host && each.to == peer) || (each.from == peer && each.to == host);
-  };
-  const auto is_its = [&](const Provenance::Message& each) {
-    return each.sent >= time.from && each.sent <= time.until && is_between(each);
-  };
-  const std::ptrdiff_t sent = std::ranges::count_if(run.provenance->messages, is_its);
-  std::map<std::string, std::ptrdiff_t> lost;
-  for (Provenance::Act act : run.provenance->acts) {
-    const bool is_own =
-        act.from == act.to && act.to == peer &&
-        (act.kind != Interference::Kind::slow_disk || !is_client(host) || !act.effect.is_none());
-    if (act.at > time.until || act.at + act.delay < time.from || !(is_own || is_between(act)))
-      continue;
-    const auto known = run.provenance->steps.find(act.effect);
-    const std::string step = known == run.provenance->steps.end() ? "" : known->second;
-    // Queues and operations go on at the normal rate once these faults have ended.
-    const auto fault = std::ranges::find(run.record.faults, step, &FaultRecord::label);
-    if (fault != run.record.faults.end() && (is_own || act.kind == Interference::Kind::slow_link))
-      act.delay = std::min(act.delay, std::max(fault->until - act.at, Duration(1ns)));
-    if (act.at + act.delay < time.from) continue;
-    // Loss costs the share of the time that equals its share of the messages.
-    const Duration stopped = act.kind != Interference::Kind::lost
-                                 ? whole
-                                 : whole / (sent + 1) * std::min(++lost[step], sent + 1);
-    offer(step, act.delay == 0ns ? stopped : act.delay,
-          [&] { return act_text(act) + run.blame(step); });
+
+  // Whether an act on one host, and not on a link, can have delayed this exchange.
+  [[nodiscard]] bool slows_host(const Provenance::Act& act) const {
+    const bool is_disk = act.kind == Interference::Kind::slow_disk;
+    if (act.from != act.to) return false;
+    if (traffic_ == Traffic::health) return !is_disk && (act.to == peer_ || act.to == host_);
+    if (act.to == host_ && !is_disk && !act.effect.is_none()) return true;
+    return act.to == peer_ && (!is_disk || !is_client(host_) || !act.effect.is_none());
   }
-  if (outside && host != peer)
-    offer("", whole, [&] { return to_name(node) + " was outside the cluster"; });
-  for (const Provenance::Message& each : run.provenance->messages) {
-    if (!is_its(each)) continue;
-    if (each.is_misaddressed)
-      offer("", whole,
-            [&] { return to_name(each.from) + " used an old address of " + to_name(each.to); });
-    // The time includes that of the obstacle above, so only the rest competes with it.
-    const Duration took = std::min(each.ended, run.record.virtual_end) - each.sent;
-    if (worst.cost < whole && took > 2 * worst.cost &&
-        10 * took > std::min(whole, run.schedule.client.try_timeout))
-      offer("", took, [&] { return transit_text(run, each, took); });
+
+  void offer_acts() {
+    const auto& all = *run_.provenance;
+    const std::ptrdiff_t sent = std::ranges::count_if(
+        all.messages, [this](const auto& each) { return is_in_question(each); });
+    std::map<std::string, std::ptrdiff_t> lost;
+    for (Provenance::Act act : all.acts) {
+      if (act.at > time_.until) break;
+      const bool is_own = slows_host(act);
+      if (act.at + act.delay < time_.from || !(is_own || is_between(act))) continue;
+      const auto known = all.steps.find(act.effect);
+      const std::string step = known == all.steps.end() ? "" : known->second;
+      // Queues and operations go on at the normal rate once these faults have ended.
+      const auto fault = std::ranges::find(run_.record.faults, step, &FaultRecord::label);
+      if (fault != run_.record.faults.end() &&
+          (is_own || act.kind == Interference::Kind::slow_link))
+        act.delay = std::min(act.delay, std::max(fault->until - act.at, Duration(1ns)));
+      // The small delays of a fault add up, which those of a setting do in every run.
+      const bool is_negligible = act.delay != 0ns && act.delay * (step.empty() ? 10 : 200) < scale_;
+      if (is_negligible || act.at + act.delay < time_.from) continue;
+      // Loss costs the share of the time that equals its share of the messages.
+      const Duration stopped = act.kind != Interference::Kind::lost
+                                   ? whole_
+                                   : whole_ / (sent + 1) * std::min(++lost[step], sent + 1);
+      offer(step, act.delay == 0ns ? stopped : act.delay, act_link(act));
+    }
   }
-  if (unneeded.cost <= std::max(worst.cost, whole / 2)) return worst;
-  if (!worst.is_blamed) return {false, unneeded.cost / 2, unneeded.says, node};
-  worst.says += " while " + unneeded.says;
-  return worst;
+
+  void offer_messages() {
+    const Provenance::Message* slowest = nullptr;
+    const auto transit = [this](const Provenance::Message& each) {
+      return std::min(each.ended, run_.record.virtual_end) - each.sent;
+    };
+    for (const Provenance::Message& each : run_.provenance->messages) {
+      if (!is_in_question(each)) continue;
+      if (each.is_misaddressed)
+        offer(
+            "", whole_,
+            {.kind = Kind::old_address, .hosts = {each.from}, .peers = {each.to}, .at = each.sent});
+      if (each.purpose != Purpose::repair &&
+          (slowest == nullptr || transit(each) > transit(*slowest)))
+        slowest = &each;
+    }
+    if (slowest == nullptr) return;
+    // The time includes that of the worst obstacle, so only the rest competes with it.
+    const Duration took = transit(*slowest);
+    if (worst_.cost >= whole_ || took <= 2 * std::max(worst_.cost, unneeded_.cost) ||
+        5 * took <= scale_)
+      return;
+    const Kind kind = slowest->ended == kForever ? Kind::undelivered_message : Kind::slow_message;
+    if (offer("", took,
+              {.kind = kind,
+               .hosts = {slowest->from},
+               .peers = {slowest->to},
+               .at = slowest->sent,
+               .duration = took}))
+      append_below(worst_.links, repair_ahead_of(*slowest));
+  }
+
+  [[nodiscard]] Links repair_ahead_of(const Provenance::Message& slow) const {
+    CauseLink out{
+        .kind = Kind::behind_repair, .at = slow.sent, .settings = {lower_throttle(run_.schedule)}};
+    for (const Provenance::Message& each : run_.provenance->messages) {
+      if (&each == &slow) break;
+      if (each.purpose != Purpose::repair || each.ended <= slow.sent ||
+          (each.from != slow.from && each.to != slow.to))
+        continue;
+      out.count += each.bytes;
+      if (each.bytes >= 1024) out.hosts = {each.to};
+    }
+    return out.count < 1024 ? Links{} : tree(out);
+  }
+
+  const Case& run_;
+  Address host_;
+  NodeId node_;
+  Period time_;
+  Traffic traffic_;
+  Address peer_ = host_of(node_);
+  Duration whole_ = time_.until - time_.from + 1ns;
+  // A delay that is small in comparison with this time explains nothing.
+  Duration scale_ =
+      std::min(whole_, traffic_ == Traffic::health ? run_.schedule.node.membership.timeout
+                                                   : run_.schedule.client.try_timeout);
+  Obstacle worst_;
+  Obstacle unneeded_;  // Its fault is in no minimal set.
+};
+
+// Returns the median delay of the last few messages that had arrived by then.
+std::optional<Duration> recent_delay(const Provenance& all, std::pair<Address, Address> link,
+                                     MonotonicTime at) {
+  constexpr std::size_t kSamples = 9;
+  std::vector<Duration> delays;
+  for (auto each = all.messages.rbegin(); each != all.messages.rend() && delays.size() < kSamples;
+       ++each) {
+    if (each->ended <= at && std::pair(each->from, each->to) == link && !each->is_dropped &&
+        each->purpose != Purpose::repair)
+      delays.push_back(each->ended - each->sent);
+  }
+  if (delays.empty()) return std::nullopt;
+  std::ranges::stable_sort(delays);
+  return delays[(delays.size() - 1) / 2];
+}
+
+// Returns the first of 1ms, 2ms, 5ms, 10ms and so on that is at least as long.
+Duration round_up(Duration least) {
+  for (Duration unit = 1ms;; unit *= 10) {
+    for (const int digit : {1, 2, 5}) {
+      if (digit * unit >= least) return digit * unit;
+    }
+  }
 }
 
 }  // namespace
 
-std::string outage_text(const Case& run, const Outage& outage, MonotonicTime now) {
-  const std::string node = to_name(outage.node);
-  const std::string from = to_seconds_text(outage.from);
-  return (!outage.halt.empty() ? node + " had halted at " + from + " because " + outage.halt
-          : outage.until > now ? node + " had been down since " + from
-          : outage.until == outage.from ? node + " had restarted at " + from
-                                        : was_down(outage.node, {outage.from, outage.until})) +
-         run.blame(outage.step);
-}
-
-Chain obstacles(const Case& run, Address host, const std::vector<NodeId>& peers, Period time) {
+Links obstacles(const Case& run, Address host, const std::vector<NodeId>& peers, Period time,
+                Traffic traffic) {
   std::vector<Obstacle> found;
   for (const NodeId peer : std::set(peers.begin(), peers.end()))
-    found.push_back(worst_between(run, host, peer, time));
-  std::ranges::stable_sort(found, std::greater(), [&](const Obstacle& each) {
-    return std::pair(each.is_blamed && !run.minimal_sets.empty(), each.cost);
+    found.push_back(ObstacleSearch(run, host, peer, time, traffic).worst());
+  std::ranges::stable_sort(found, std::greater(), [](const Obstacle& each) {
+    return std::pair(reaches_fault(each.links), each.cost);
   });
-  // Nodes with the same obstacle share a clause: the words before and after their names.
-  std::map<std::pair<std::string, std::string>, std::set<NodeId>> clauses;
+  // Of the obstacles without a fault, only the costliest counts.
+  std::optional<Duration> costliest;
+  Links out;
   for (const Obstacle& each : found) {
-    const std::string name = to_name(each.node);
-    const std::size_t at = (each.says + " ").find(name + " ");
-    if (at != std::string::npos && each.is_blamed == found.front().is_blamed &&
-        (each.is_blamed || each.cost == found.front().cost))
-      clauses[{each.says.substr(0, at), each.says.substr(at + name.size())}].insert(each.node);
+    if (each.links.empty() ||
+        (reaches_fault(out) && each.links.front().state == LinkState::not_needed))
+      continue;
+    if (!reaches_fault(each.links)) {
+      if (!costliest) costliest = each.cost;
+      if (each.cost != costliest || (reaches_fault(out) && 4 * each.cost < time.until - time.from))
+        break;
+    }
+    append(out, each.links);
   }
-  const auto text = [](const auto& clause) {
-    auto [before, after] = clause.first;
-    if (clause.second.size() > 1 && before.empty() && after.starts_with(" was "))
-      after.replace(1, 3, "were");
-    return before + list_text(std::vector(clause.second.begin(), clause.second.end())) + after;
-  };
-  return {join(clauses, ", and ", text), !found.empty() && found.front().is_blamed};
+  return out;
+}
+
+Links short_timeout(const Case& run, Address host, const std::vector<NodeId>& peers,
+                    MonotonicTime at, Timeout timeout) {
+  for (const Address peer : hosts_of(peers)) {
+    const std::optional<Duration> there = recent_delay(*run.provenance, {host, peer}, at);
+    const std::optional<Duration> back = recent_delay(*run.provenance, {peer, host}, at);
+    if (!there || peer == host) continue;
+    const Duration trip = *there + back.value_or(*there);
+    if (trip <= timeout.value) continue;
+    CitedSetting setting{
+        timeout.setting,
+        rejoin::to_text(timeout.value),
+        {rejoin::to_text(round_up(2 * trip)), rejoin::to_text(round_up(5 * trip))}};
+    if (setting.path == "raft.election") {
+      const Duration least = round_up(3 * trip);
+      setting.value += ".." + rejoin::to_text(run.schedule.node.raft.election.max);
+      setting.alternatives = {rejoin::to_text(least) + ".." + rejoin::to_text(2 * least)};
+    }
+    // Latency varies, so two digits are enough.
+    Duration unit = 1ns;
+    while (trip / unit >= 100) unit *= 10;
+    const Duration rounded = (trip + unit / 2) / unit * unit;
+    return tree({.kind = Kind::short_timeout,
+                 .hosts = {host},
+                 .peers = {peer},
+                 .duration = rounded > timeout.value ? rounded : trip,
+                 .settings = {setting}});
+  }
+  return {};
+}
+
+Links or_timeout(const Links& obstacles, const Links& timeout) {
+  if (timeout.empty()) return obstacles;
+  Links out = obstacles;
+  std::erase_if(out, [](const CauseLink& each) { return each.kind == Kind::slow_message; });
+  if (has_kind(out, Kind::behind_repair) || has_kind(out, Kind::queued)) return obstacles;
+  // A node that is paused or slow answers late too, but that is not the network's doing.
+  if (out.empty() || has_kind(out, Kind::delayed) || has_kind(out, Kind::outside))
+    append(out, timeout);
+  return out;
 }
 
 }  // namespace rejoin::sim::why

@@ -40,12 +40,14 @@ void Provenance::on_send(MonotonicTime at, std::uint64_t /*event*/, Address from
   messages.push_back(sent);
 }
 
-void Provenance::end(MonotonicTime at, std::vector<InFlight>& open, std::uint64_t InFlight::*by,
-                     std::uint64_t value) {
+Provenance::Message* Provenance::end(MonotonicTime at, std::vector<InFlight>& open,
+                                     std::uint64_t InFlight::*by, std::uint64_t value) {
   const auto found = std::ranges::find(open, value, by);
-  if (found == open.end()) return;
-  messages[found->message].ended = at;
+  if (found == open.end()) return nullptr;
+  Message& message = messages[found->message];
+  message.ended = at;
   open.erase(found);
+  return &message;
 }
 
 void Provenance::on_event(const TraceEvent& event) {
@@ -56,7 +58,9 @@ void Provenance::on_event(const TraceEvent& event) {
 
 void Provenance::on_drop(MonotonicTime at, std::uint64_t /*event*/, Address from, Address to,
                          const Tag& tag, DropReason /*reason*/) {
-  end(at, in_flight_[{from, to, tag.kind}], &InFlight::identity, mix(tag.identity, tag.attempt));
+  Message* const message = end(at, in_flight_[{from, to, tag.kind}], &InFlight::identity,
+                               mix(tag.identity, tag.attempt));
+  if (message != nullptr) message->is_dropped = true;
 }
 
 }  // namespace rejoin::sim

@@ -28,6 +28,7 @@ class Provenance final : public RunObserver {
     RequestId request{};  // only between a client and a node
     bool is_success = false;
     bool is_misaddressed = false;
+    bool is_dropped = false;
   };
 
   std::vector<Wait> waits;
@@ -51,8 +52,9 @@ class Provenance final : public RunObserver {
     std::uint64_t frame = 0;
     std::uint64_t identity = 0;
   };
-  void end(MonotonicTime at, std::vector<InFlight>& open, std::uint64_t InFlight::*by,
-           std::uint64_t value);
+  // Returns null if no such message is under way.
+  Message* end(MonotonicTime at, std::vector<InFlight>& open, std::uint64_t InFlight::*by,
+               std::uint64_t value);
   [[nodiscard]] Address host_at(Address address);
 
   const RunView* run_ = nullptr;

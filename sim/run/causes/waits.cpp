@@ -1,7 +1,8 @@
 // Follows the reasons that the protocols gave, from one wait to the next.
-#include "sim/invariants/evidence.hpp"
-#include "sim/run/causes/diagnose.hpp"
-#include "sim/run/causes/why_parts.hpp"
+#include <algorithm>
+#include <set>
+
+#include "sim/run/causes/analyses.hpp"
 
 namespace rejoin::sim::why {
 
@@ -10,64 +11,72 @@ namespace {
 using Wait = Provenance::Wait;
 using For = fact::Waiting::For;
 
-std::string wait_text(const Case& run, const Wait& wait) {
-  const std::string node = to_name(wait.node);
-  const std::string on = list_text(wait.on);
-  const std::string group = wait.partition ? to_name(*wait.partition) : "the cluster";
-  const std::string steps_down =
-      node + " stepped down as leader of " + group + " at " + to_seconds_text(wait.at);
-  switch (wait.what) {
-    case For::replicas:
-      return node + " needed " + count_text(wait.needed, "replica") +
-             (on.empty() && !wait.partition ? ", but the map had too few owners" : "");
-    case For::in_sync:
-      return "the primary " + node + " waited for its whole in-sync set";
-    case For::min_in_sync:
-      return "the primary " + node + " had fewer replicas in sync than `min-in-sync` (" +
-             std::to_string(wait.needed) + ")";
-    case For::leader:
-      return node + " knew no leader of " + group;
-    case For::lease:
-      return "the primary " + node + " had stopped serving without a cluster leader (`fence`)";
-    case For::handover:
-      return node + " was handing over its leadership";
-    case For::redirect:
-      return node + " answered with a redirect to " + on;
-    case For::start:
-      return node + " had not finished starting";
-    case For::fence:
-      return node + " served no reads of " + group + " before its repair (`read-fence`)";
-    case For::map:
-      return node + " had another partition map";
-    case For::expiry:
-      return node + " dropped it, because its clock showed that `client.try-timeout` had passed";
-    case For::queue:
-      return node + " rejected it, because its queue was full (`host.queue`)";
-    case For::votes:
-      return node + " got no majority of the " + count_text(wait.needed, "voter") + " of " + group;
-    case For::quorum:
-      return steps_down + ", because it heard no majority";
-    case For::later_term:
-      return steps_down + ", because " + on + " had a later term" +
-             (run.schedule.node.raft.pre_vote ? "" : " (`raft.pre-vote` is off)");
-    case For::candidates:
-      return "the election of a primary needed " + on +
-             ", as no other replica was known to be in sync";
-    case For::last_primary:
-      return "only " + on + " could be the primary (`failover` is none)";
-    case For::sources:
-      return "the repair of " + group + " on " + node + " waited for " +
-             (on.empty() ? "a source" : on);
-    case For::move:
-      return "the move of " + group + " needed " + on;
-  }
-  return {};
+Timeout timeout_of(const ClientOptions& client) {
+  if (client.timeout <= client.try_timeout) return {"client.timeout", client.timeout};
+  return {"client.try-timeout", client.try_timeout};
 }
 
-Chain joined(const Chain& first, const char* by, const Chain& next) {
-  if (next.says.empty() || first.says.empty()) return first.says.empty() ? next : first;
-  return {first.says + (by == nullptr ? sentence(next.says) : by + next.says),
-          first.reaches_fault || next.reaches_fault};
+std::vector<CitedSetting> lower_levels(const ClientOptions& client) {
+  std::vector<CitedSetting> out;
+  if (client.write == Consistency::all) out.push_back({"client.write", "all", {"quorum"}});
+  if (client.read == Consistency::all) out.push_back({"client.read", "all", {"quorum"}});
+  return out;
+}
+
+CauseLink wait_link(const Case& run, const Wait& wait) {
+  const NodeOptions& options = run.schedule.node;
+  const auto as = [&wait](Kind kind, std::vector<CitedSetting> settings = {}) {
+    return CauseLink{.kind = kind,
+                     .hosts = {host_of(wait.node)},
+                     .peers = hosts_of(wait.on),
+                     .at = wait.at,
+                     .partition = wait.partition,
+                     .count = wait.needed,
+                     .settings = std::move(settings)};
+  };
+  switch (wait.what) {
+    case For::replicas:
+      return as(Kind::needs_replicas, lower_levels(run.schedule.client));
+    case For::in_sync:
+      return as(Kind::needs_in_sync, {replication_setting(options, "acks", {"majority"})});
+    case For::min_in_sync:
+      return as(Kind::needs_min_in_sync, {replication_setting(options, "min-in-sync", {"1"})});
+    case For::leader:
+      return as(Kind::needs_leader);
+    case For::lease:
+      return as(Kind::fenced_primary, {replication_setting(options, "fence", {"false"})});
+    case For::handover:
+      return as(Kind::handing_over);
+    case For::redirect:
+      return as(Kind::redirected);
+    case For::start:
+      return as(Kind::starting);
+    case For::fence:
+      return as(Kind::read_fence, {{.path = "read-fence", .alternatives = {"redirect", "open"}}});
+    case For::map:
+      return as(Kind::other_map);
+    case For::expiry:
+      return as(Kind::request_expired,
+                {{"client.try-timeout", rejoin::to_text(run.schedule.client.try_timeout)}});
+    case For::queue:
+      return as(Kind::queue_full, {{"host.queue", std::to_string(run.schedule.host.queue)}});
+    case For::votes:
+      return as(Kind::needs_votes);
+    case For::quorum:
+      return as(Kind::lost_quorum);
+    case For::later_term:
+      return options.raft.pre_vote ? as(Kind::later_term)
+                                   : as(Kind::later_term, {{"raft.pre-vote", "false", {"true"}}});
+    case For::candidates:
+      return as(Kind::needs_candidates, {replication_setting(options, "unclean")});
+    case For::last_primary:
+      return as(Kind::needs_last_primary, {replication_setting(options, "failover", {"auto"})});
+    case For::sources:
+      return as(wait.on.empty() ? Kind::needs_any_source : Kind::needs_sources);
+    case For::move:
+      return as(Kind::needs_move);
+  }
+  return {};
 }
 
 // Whether nothing had ended the wait of an election, repair or move by then.
@@ -98,25 +107,90 @@ const Wait* last_wait(const Case& run, MonotonicTime until, Predicate is) {
   return found == waits.rend() ? nullptr : &*found;
 }
 
-Chain follow(const Case& run, const Wait& wait, Period time) {
-  const Chain own{wait_text(run, wait)};
-  const bool is_request = !wait.request.is_none();
-  // A campaign or a repair reports its wait when it times out.
-  if (!is_request)
-    time.from = std::min(
-        time.from, wait.at - (wait.what == For::sources ? run.schedule.node.sync.fetch_timeout
-                                                        : run.schedule.node.raft.election.max));
-  const Address host =
-      wait.what == For::redirect ? client_address(wait.request.client) : Address(wait.node.value);
-  Chain below = obstacles(run, host, wait.on, time);
-  for (const NodeId node : wait.on) {
-    const auto& repairs = run.log->node(node).repairs;
-    if (!wait.partition || !repairs.contains(*wait.partition)) continue;
-    const Noted& last = repairs.at(*wait.partition).back();
-    const auto* const stop = std::get_if<fact::RepairFailed>(&last.fact);
-    if (stop != nullptr && stop->code == fact::RepairFailed::Code::diverged && last.at < time.until)
-      below = joined(below, ", and ", {last.who + " had stopped following (`diverged: stop`)"});
+// The node had stopped following the partition, or was still copying it.
+Links catch_up_of(const Case& run, NodeId node, PartitionId partition, MonotonicTime at) {
+  const auto& repairs = run.log->node(node).repairs;
+  if (!repairs.contains(partition)) return {};
+  const auto after = std::ranges::upper_bound(repairs.at(partition), at, {}, &Noted::at);
+  if (after == repairs.at(partition).begin()) return {};
+  const Noted& last = *(after - 1);
+  CauseLink out{
+      .kind = Kind::copying, .hosts = {host_of(node)}, .at = last.at, .partition = partition};
+  if (const auto* const stop = std::get_if<fact::RepairFailed>(&last.fact);
+      stop != nullptr && stop->code == fact::RepairFailed::Code::diverged) {
+    out.kind = Kind::not_following;
+    out.settings = {replication_setting(run.schedule.node, "diverged", {"truncate"})};
+    return tree(out);
   }
+  if (!is_any<fact::RepairStarted>(last.fact) || span_at(run.log->node(node).down, at)) return {};
+  if (const std::uint64_t rate = run.schedule.node.sync.throttle_bytes_per_s; rate != 0) {
+    const auto text = [](std::uint64_t bytes) { return rejoin::to_text(ParamValue(Size{bytes})); };
+    out.settings = {{"fetch.throttle", text(rate), {text(10 * rate), text(100 * rate)}}};
+  }
+  return tree(out);
+}
+
+// Explains why the nodes of a wait did not answer.
+Links silence_of(const Case& run, const Wait& wait, Period time) {
+  const NodeOptions& options = run.schedule.node;
+  const Address host =
+      wait.what == For::redirect ? client_address(wait.request.client) : host_of(wait.node);
+  if (wait.what == For::replicas && wait.on.empty() && !wait.partition)
+    return tree({.kind = Kind::too_few_owners, .at = wait.at});
+  std::vector<NodeId> silent;
+  Links copies;
+  for (const NodeId node : wait.what == For::fence ? std::vector{wait.node} : wait.on) {
+    const bool needs_data =
+        wait.what <= For::min_in_sync || wait.what == For::fence || wait.what >= For::sources;
+    const Links copy =
+        wait.partition && needs_data ? catch_up_of(run, node, *wait.partition, wait.at) : Links{};
+    // A follower also counts as catching up while a fault keeps it from its leader.
+    const Links own = copy.empty() ? Links{} : obstacles(run, host, {node}, time);
+    const bool is_hindered =
+        has_kind(copy, Kind::copying) && reaches_fault(own) && !has_kind(own, Kind::new_disk);
+    if (copy.empty() || is_hindered) {
+      silent.push_back(node);
+    } else {
+      append(copies, copy);
+    }
+  }
+  std::optional<Timeout> timeout;
+  if (wait.what == For::votes || wait.what == For::quorum)
+    timeout = {"raft.election", options.raft.election.min};
+  if (wait.what == For::sources) timeout = {"fetch.timeout", options.sync.fetch_timeout};
+  if (wait.what <= For::in_sync) {
+    timeout = timeout_of(run.schedule.client);
+    if (!wait.partition && options.coordinator.timeout < timeout->value)
+      timeout = {"coordinator.timeout", options.coordinator.timeout};
+  }
+  Links out = obstacles(run, host, silent, time);
+  if (timeout) out = or_timeout(out, short_timeout(run, host, silent, time.until, *timeout));
+  // The controller appoints no node that it considers down, or has just removed.
+  for (const NodeId node : wait.what == For::candidates ? silent : std::vector<NodeId>()) {
+    if (out.empty()) out = detection(run, {wait.node, node, wait.at});
+    if (out.empty()) out = removal(run, node, wait.at);
+  }
+  append(out, copies);
+  return out;
+}
+
+// Follows the election that a request waited for.
+Links leadership_of(const Case& run, const Wait& wait, Period time) {
+  if (wait.request.is_none() || wait.what < For::leader || wait.what > For::start) return {};
+  Links out = of_election(run, wait.partition, time, wait.node);
+  if (out.empty() && wait.partition && run.record.replicate == "primary")
+    out = of_election(run, {}, time, wait.node);
+  return out;
+}
+
+Links follow(const Case& run, const Wait& wait, Period time) {
+  const NodeOptions& options = run.schedule.node;
+  // A campaign or a repair reports its wait when it times out.
+  if (wait.request.is_none())
+    time.from =
+        std::min(time.from, wait.at - (wait.what == For::sources ? options.sync.fetch_timeout
+                                                                 : options.raft.election.max));
+  Links below = silence_of(run, wait, time);
   const Wait* const next = last_wait(run, time.until, [&](const Wait& each) {
     if (wait.what == For::fence)
       return each.what == For::sources && each.node == wait.node &&
@@ -124,29 +198,54 @@ Chain follow(const Case& run, const Wait& wait, Period time) {
     return wait.what == For::replicas && each.request == wait.request && each.what >= For::start &&
            std::ranges::count(wait.on, each.node) != 0;
   });
-  if (next != nullptr && (next->what != For::sources || is_open(run, *next, time.from)))
-    below = joined(below.reaches_fault ? below : Chain{}, ", and ", follow(run, *next, time));
-  if (below.reaches_fault) time.from = time.until;  // Only an election that has lasted adds to it.
-  Chain election;
-  if (is_request && wait.what >= For::leader && wait.what <= For::start) {
-    election = of_election(run, wait.partition, time, wait.node);
-    if (election.says.empty() && wait.partition && run.record.replicate == "primary")
-      election = of_election(run, {}, time, wait.node);
+  if (next != nullptr && (next->what != For::sources || is_open(run, *next, time.from))) {
+    if (!reaches_fault(below)) below.clear();
+    append(below, follow(run, *next, time));
   }
-  // A redirect can lead to a node that does not lead either.
-  const Wait* const there =
-      wait.what != For::redirect ? nullptr : last_wait(run, time.until, [&](const Wait& each) {
-        return each.request == wait.request && each.node == wait.on.front();
-      });
-  if (below.says.empty() && there != nullptr) below = {wait_text(run, *there)};
-  if (!election.says.empty() && !below.reaches_fault) return joined(own, nullptr, election);
-  const bool is_contrast = wait.what == For::replicas || wait.what == For::redirect;
-  return joined(joined(own, is_contrast ? ", but " : ": ", below), nullptr, election);
+  // If a fault explains the wait, only an election that has lasted adds to that.
+  const Links election =
+      leadership_of(run, wait, {reaches_fault(below) ? time.until : time.from, time.until});
+  if (!election.empty())
+    return tree(wait_link(run, wait), reaches_fault(below) ? below : Links{}, election);
+  if (wait.what == For::redirect && below.empty()) {
+    // A redirect can lead to a node that does not lead either.
+    const Wait* const there = last_wait(run, time.until, [&](const Wait& each) {
+      return each.request == wait.request && each.node == wait.on.front();
+    });
+    if (there != nullptr) below = tree(wait_link(run, *there));
+  } else if (wait.what == For::redirect && wait.partition) {
+    append(below, no_failover(run, *wait.partition, time));
+  } else if (wait.what == For::in_sync && reaches_fault(below)) {
+    const auto follower =
+        std::ranges::find_if(wait.on, [&](NodeId node) { return node != wait.node; });
+    if (follower != wait.on.end() && below.front().hosts != std::vector{host_of(wait.node)})
+      append(below, tree({.kind = Kind::still_in_sync,
+                          .settings = {replication_setting(options, "lag", {"2s"})}},
+                         of_election(run, {}, {time.until, time.until}, wait.node)));
+  } else if (wait.what == For::leader && wait.partition) {
+    const auto leaders = run.log->promotions(*wait.partition, {kForever, UINT64_MAX});
+    const auto after =
+        std::ranges::find_if(leaders, [&](const auto& each) { return each.when.at > wait.at; });
+    if (after != leaders.begin())
+      below = obstacles(run, host_of(wait.node), {(after - 1)->node}, time);
+  }
+  return tree(wait_link(run, wait), below);
+}
+
+CauseLink outcome_link(const Operation& operation, Period time, std::size_t tries) {
+  CauseLink out{.kind = Kind::slow_operation,
+                .hosts = {client_address(operation.id.client)},
+                .at = time.from,
+                .request = cited(operation),
+                .duration = time.until - time.from,
+                .count = tries > 1 ? tries : 0};
+  if (is_unserved(operation)) out.kind = operation.returned ? Kind::refused : Kind::timed_out;
+  return out;
 }
 
 }  // namespace
 
-Chain of_election(const Case& run, std::optional<PartitionId> partition, Period time, NodeId node) {
+Links of_election(const Case& run, std::optional<PartitionId> partition, Period time, NodeId node) {
   const auto is_its = [&](const Wait& each) {
     return each.what >= For::votes && each.what < For::sources && each.partition == partition;
   };
@@ -162,16 +261,23 @@ Chain of_election(const Case& run, std::optional<PartitionId> partition, Period 
   return follow(run, *wait, time);
 }
 
-Chain of_unfinished(const Case& run, MonotonicTime at) {
+Links of_unrest(const Case& run, Period time) {
+  const Wait* const wait = last_wait(run, time.until, [&](const Wait& each) {
+    return each.at >= time.from && each.what >= For::votes && each.what <= For::later_term;
+  });
+  return wait == nullptr ? Links{} : follow(run, *wait, {wait->at, wait->at});
+}
+
+Links of_unfinished(const Case& run, MonotonicTime at) {
   const Wait* const last =
       last_wait(run, at, [](const Wait& each) { return each.request.is_none() && each.partition; });
-  const Chain cluster = of_election(run, {}, {at, at});
-  if (!cluster.says.empty() || last == nullptr || !is_open(run, *last, at)) return cluster;
+  Links cluster = of_election(run, {}, {at, at});
+  if (!cluster.empty() || last == nullptr || !is_open(run, *last, at)) return cluster;
   return last->what < For::sources ? of_election(run, last->partition, {at, at})
                                    : follow(run, *last, {at, at});
 }
 
-Chain of_operation(const Case& run, const Operation& operation) {
+Links of_operation(const Case& run, const Operation& operation) {
   const Period time{operation.invoked,
                     operation.returned.value_or(operation.invoked + run.schedule.client.timeout)};
   const bool reads_first = run.schedule.client.read_first && changes_key(operation.kind);
@@ -195,21 +301,22 @@ Chain of_operation(const Case& run, const Operation& operation) {
         !served.contains({each.request, each.node}) && std::ranges::count(asked, each.node) != 0)
       last[{each.node, each.what <= For::in_sync}] = each;
   }
-  std::multimap<For, Chain> chains;
+  std::multimap<For, Links> chains;
   for (const auto& [node, wait] : last) chains.emplace(wait.what, follow(run, wait, time));
-  chains.emplace(last.empty() ? For::replicas : For::expiry,
-                 obstacles(run, client_address(operation.id.client), asked, time));
-  const auto best =
-      std::ranges::find_if(chains, [](const auto& each) { return each.second.reaches_fault; });
-  const std::string outcome =
-      !operation.returned
-          ? " got no answer within " + to_text(run.schedule.client.timeout) +
-                (asked.size() > 1 ? " and " + std::to_string(asked.size()) + " tries" : "")
-      : is_unserved(operation) ? " was rejected"
-                               : " took " + to_rounded_text(time.until - time.from);
-  return joined({"the " + std::string(to_name(operation.kind)) + " of " + operation.key + " at " +
-                 to_seconds_text(time.from) + outcome},
-                nullptr, (best == chains.end() ? chains.begin() : best)->second);
+  const Address client = client_address(operation.id.client);
+  const Timeout timeout = timeout_of(run.schedule.client);
+  Links direct = or_timeout(obstacles(run, client, asked, time),
+                            short_timeout(run, client, asked, time.until, timeout));
+  const bool comes_first = last.empty() || has_kind(direct, Kind::short_timeout);
+  chains.emplace_hint(comes_first ? chains.begin() : chains.end(),
+                      comes_first ? For::replicas : For::expiry, std::move(direct));
+  auto best =
+      std::ranges::find_if(chains, [](const auto& each) { return reaches_fault(each.second); });
+  if (best == chains.end())
+    best = std::ranges::find_if(
+        chains, [&run](const auto& each) { return reaches_fault(with_origins(run, each.second)); });
+  return tree(outcome_link(operation, time, asked.size()),
+              (best == chains.end() ? chains.begin() : best)->second);
 }
 
 }  // namespace rejoin::sim::why

@@ -3,9 +3,9 @@
 //
 // Invariants:
 // 1. Every statement follows from the causal log (causal_log.hpp). If the log does not show a
-//    cause, the text says that it is unknown.
+//    cause, a link says that it is unknown.
 // 2. The result depends only on events up to the moment in question, so a replay that stops there
-//    gives the same text as a whole run.
+//    gives the same links as a whole run.
 #pragma once
 
 #include <cstdint>
@@ -34,24 +34,15 @@ struct WrongRead {
   Key key;
 };
 
-struct ReadDiagnosis {
-  struct Cause {
-    MonotonicTime at{};
-    std::string says;
-  };
-  std::string summary{};        // sentences, without the final full stop
-  std::vector<Cause> causes{};  // one for each node that the summary blames
-};
-
 // `read` has returned, and `missed` is a write of its key.
-[[nodiscard]] ReadDiagnosis why_read_missed(const CausalLog& log, const Operation& read,
-                                            const Operation& missed);
+[[nodiscard]] std::vector<CauseLink> why_read_missed(const CausalLog& log, const Operation& read,
+                                                     const Operation& missed);
 // Why the violation's node, or else the owners, lacked the write at the time of the violation.
 // Empty if they had it, or if the system does not show what its nodes store.
-[[nodiscard]] ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
-                                           const Violation& violation);
+[[nodiscard]] std::vector<CauseLink> why_nodes_lack(const CausalLog& log, const Operation& write,
+                                                    const Violation& violation);
 
-// The summary of why_read_missed, for the one case that needs no log: the node was down long enough
+// The text of why_read_missed, for the one case that needs no log: the node was down long enough
 // to miss the only write of the key, and nothing repairs. Empty in every other case. `down` is the
 // last time that the node that answered was down.
 [[nodiscard]] std::string why_without_log(const Schedule& schedule, const World& world,

@@ -1,10 +1,11 @@
-// The causes that lie in a change of a partition's leader, or in its log.
+// The causes that lie in a change of a partition's leader or owners, or in its log.
 #include "sim/run/causes/why_parts.hpp"
 
 #include <algorithm>
 
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
+#include "sim/run/causes/replica.hpp"
 
 namespace rejoin::sim::why {
 
@@ -32,35 +33,61 @@ bool reads_by_lease(const CausalLog& log) {
          !(params.has("follower_reads") && params.get<bool>("follower_reads"));
 }
 
+// Returns what became of the copies that could have saved the write in this failover.
+Links lost_copies(const CausalLog& log, const Operation& write, const Promotion& failover,
+                  Instant now) {
+  const Replica successor(log, write, failover.node, failover.when);
+  const bool was_missed = !successor.ever_had() && failover.when.at >= write.invoked;
+  std::multimap<MonotonicTime, Links> losses;
+  for (const auto& [node, copies] : log.copies(write.key)) {
+    const Replica replica(log, write, node, now);
+    if (!replica.ever_had() || replica.has()) continue;
+    Links loss = replica.lack(/*with_repairs=*/false);
+    // A node that was down during the election would not have helped with a durable copy either.
+    if (was_missed && has_kind(loss, Kind::unsynced_at_crash) &&
+        span_at(log.node(node).down, failover.when.at))
+      continue;
+    const MonotonicTime at = loss.at(1).at.value_or(now.at);
+    losses.emplace(at, std::move(loss));
+  }
+  Links out = was_missed ? successor.lack(/*with_repairs=*/false) : Links{};
+  for (const auto& [at, loss] : losses) append(out, loss);
+  return out;
+}
+
 }  // namespace
 
-std::optional<Cause> lossy_failover(const CausalLog& log, const Operation& write, Instant now,
-                                    const Holds& holds) {
-  const auto promotions = log.promotions(log.world().partition_of_key(write.key), now);
+Links lossy_failover(const CausalLog& log, const Operation& write, Instant now) {
+  const PartitionId partition = log.world().partition_of_key(write.key);
+  const auto promotions = log.promotions(partition, now);
   const Promotion* const old = tenure_of(write, promotions);
-  if (old == nullptr) return std::nullopt;
+  if (old == nullptr) return {};
   for (const Promotion& each : promotions) {
     const bool is_later =
         std::pair(each.epoch, each.when.event) > std::pair(old->epoch, old->when.event);
-    if (!is_later || holds(each.node, each.when) || holds(each.node, now)) continue;
-    const std::string role = title_in(log) + " at " + to_seconds_text(each.when.at);
-    if (each.when.at < write.invoked) {
-      return {{write.returned.value_or(write.invoked),
-               to_name(old->node) + " acknowledged it, although " + to_name(each.node) +
-                   " had replaced it as " + role}};
-    }
-    return {{each.when.at,
-             to_name(each.node) + (each.node == old->node ? " resumed as " : " became ") + role +
-                 " without the " + (write.kind == OperationKind::remove ? "delete" : "write")}};
+    if (!is_later || Replica(log, write, each.node, each.when).has() ||
+        Replica(log, write, each.node, now).has())
+      continue;
+    Kind kind = each.node == old->node ? Kind::lossy_resume : Kind::lossy_failover;
+    if (each.when.at < write.invoked) kind = Kind::deposed_writer;
+    Links out = tree({.kind = kind,
+                      .hosts = {host_of(each.node)},
+                      .peers = {host_of(old->node)},
+                      .at = each.when.at,
+                      .partition = partition,
+                      .request = cited(write),
+                      .name = title_in(log)});
+    append(out, lost_copies(log, write, each, now));
+    return out;
   }
-  return std::nullopt;
+  return {};
 }
 
-std::string empty_leader(const CausalLog& log, const Key& key, Instant now) {
+Links empty_leader(const CausalLog& log, const Key& key, Instant now) {
   const PartitionId partition = log.world().partition_of_key(key);
   // Raft leaders restore a wiped store from their own logs.
   if (title_in(log) != "primary") return {};
-  std::string out;
+  Links out;
   for (const Promotion& each : log.promotions(partition, now)) {
     // A leader that has kept the data undoes what an empty one did before it.
     if (each.has_preloaded_records) out.clear();
@@ -73,24 +100,37 @@ std::string empty_leader(const CausalLog& log, const Key& key, Instant now) {
       };
       const auto repairs = node.repairs.find(partition);
       if (repairs != node.repairs.end() && std::ranges::any_of(repairs->second, refills)) continue;
-      out = "the data of " + to_name(each.node) + " was wiped at " + to_seconds_text(wipe.at) +
-            ", and it became " + title_in(log) + " at " + to_seconds_text(each.when.at) +
-            " before it had copied the partition again";
+      const std::vector<Address> hosts{host_of(each.node)};
+      out = tree({.kind = Kind::data_wiped, .hosts = hosts, .at = wipe.at},
+                 tree({.kind = Kind::empty_leader,
+                       .hosts = hosts,
+                       .at = each.when.at,
+                       .partition = partition,
+                       .name = title_in(log)}));
     }
   }
   return out;
 }
 
-std::string deposed_leader(const CausalLog& log, const Operation& read, const Operation& missed) {
+Links deposed_leader(const CausalLog& log, const Operation& read, const Operation& missed) {
   const auto promotions = log.promotions(log.read(read.id).partition, log.read(read.id).returned);
   const Promotion* const reader = tenure_of(read, promotions);
   const Promotion* const writer = tenure_of(missed, promotions);
   if (read.direct || reader == nullptr || writer == nullptr || reader->epoch >= writer->epoch)
     return {};
-  return to_name(writer->node) + " had become " + title_in(log) + " at " +
-         to_seconds_text(writer->when.at) + ", but the former " + title_in(log) + " " +
-         to_name(reader->node) + " answered from its own copy" +
-         (reads_by_lease(log) ? ", trusting a lease that it measures by its own clock" : "");
+  Links out = tree({.kind = Kind::deposed_reader,
+                    .hosts = {host_of(writer->node)},
+                    .peers = {host_of(reader->node)},
+                    .at = writer->when.at,
+                    .partition = log.read(read.id).partition,
+                    .name = title_in(log)});
+  if (reads_by_lease(log))
+    append_below(out,
+                 tree({.kind = Kind::trusted_lease,
+                       .hosts = {host_of(reader->node)},
+                       .at = read.invoked,
+                       .settings = {replication_setting(log.options(), "reads", {"read-index"})}}));
+  return out;
 }
 
 std::optional<Span> span_at(const std::vector<Span>& spans, MonotonicTime at) {
@@ -100,30 +140,64 @@ std::optional<Span> span_at(const std::vector<Span>& spans, MonotonicTime at) {
   return std::nullopt;
 }
 
-std::optional<Cause> stranding_move(const CausalLog& log, const Operation& write, Instant now,
-                                    const Holds& holds) {
+Links old_map(const CausalLog& log, const Operation& write) {
+  const std::optional<Span> removed = span_at(log.node(write.served_by).outside, write.invoked);
+  if (!removed || removed->from == MonotonicTime{} ||
+      removed->until.value_or(kForever) < write.returned ||
+      std::ranges::count(log.write(write.id).owners, write.served_by) == 0)
+    return {};
+  return tree({.kind = Kind::old_map,
+               .hosts = {host_of(write.served_by)},
+               .at = removed->from,
+               .request = cited(write)});
+}
+
+bool owned_at(const CausalLog& log, NodeId node, PartitionId partition, MonotonicTime at) {
+  bool out = false;
+  for (const auto& [applied, map] : log.maps()) {
+    if (applied <= at) out = map->owns(node, partition);
+  }
+  return out;
+}
+
+Links gained(const CausalLog& log, NodeId node, PartitionId partition, MonotonicTime now) {
+  Links out;
+  bool was_owner = true;
+  for (const auto& [at, map] : log.maps()) {
+    if (at > now) break;
+    const bool is_owner = map->owns(node, partition);
+    if (is_owner && !was_owner)
+      out =
+          tree({.kind = Kind::gained, .hosts = {host_of(node)}, .at = at, .partition = partition});
+    was_owner = is_owner;
+  }
+  return was_owner ? out : Links{};
+}
+
+Links stranding_move(const CausalLog& log, const Operation& write, Instant now) {
   const PartitionId partition = log.world().partition_of_key(write.key);
   std::vector<NodeId> holders;
   for (const auto& [node, copies] : log.copies(write.key)) {
-    if (holds(node, now)) holders.push_back(node);
+    if (Replica(log, write, node, now).has()) holders.push_back(node);
   }
-  std::optional<Cause> out;
+  Links out;
   bool was_owned = false;
   for (const auto& [at, map] : log.maps()) {
     if (at > now.at) break;
     const std::vector<NodeId>& owners = map->owners_of(partition);
     const bool is_owned = std::ranges::find_first_of(owners, holders) != owners.end();
-    if (is_owned) out.reset();
+    if (is_owned) out.clear();
     if (!std::exchange(was_owned, is_owned) || is_owned) continue;
-    out = {at, "the map of " + to_seconds_text(at) + " gave " + to_name(partition) + " to " +
-                   list_text(owners) + ", which left it only on the former " +
-                   (holders.size() == 1 ? "owner " : "owners ") + list_text(holders)};
+    out = tree({.kind = Kind::stranded,
+                .hosts = hosts_of(holders),
+                .peers = hosts_of(owners),
+                .at = at,
+                .partition = partition});
   }
   return out;
 }
 
-std::optional<Cause> only_in_log(const CausalLog& log, const Operation& write, NodeId node,
-                                 Instant now) {
+Links only_in_log(const CausalLog& log, const Operation& write, NodeId node, Instant now) {
   const auto entry_at = [&](NodeId id) {
     const auto own =
         log.node(id).logs.find(group_of_partition(log.world().partition_of_key(write.key)));
@@ -136,23 +210,24 @@ std::optional<Cause> only_in_log(const CausalLog& log, const Operation& write, N
   const auto* const committed = entry_at(write.served_by);
   if (entry == nullptr || committed == nullptr || entry->first != committed->first ||
       entry->second.event > now.event)
-    return std::nullopt;
-  return {{entry->second.at, to_name(node) + " appended it to its Raft log at " +
-                                 to_seconds_text(entry->second.at) + ", but had not applied it"}};
+    return {};
+  return tree({.kind = Kind::only_in_log,
+               .hosts = {host_of(node)},
+               .at = entry->second.at,
+               .request = cited(write)});
 }
 
-std::string awaited_snapshot(const CausalLog& log, const Noted& start, Instant now) {
+Links awaited_snapshot(const CausalLog& log, const Noted& start, Instant now) {
   const CausalLog::Node& node = log.node(start.node);
   const PartitionId partition = std::get<fact::RepairStarted>(start.fact).partition;
   const auto own = node.logs.find(group_of_partition(partition));
   const auto outrun = own == node.logs.end() ? std::nullopt : span_at(own->second.outrun, now.at);
   if (!outrun) return {};
-  return ": it needed a snapshot from the leader, which had compacted its log at " +
-         to_seconds_text(outrun->from);
+  return tree({.kind = Kind::needs_snapshot, .hosts = {host_of(start.node)}, .at = outrun->from});
 }
 
-std::string full_copies_for(const CausalLog& log, NodeId follower, PartitionId partition,
-                            const Span& time) {
+Links full_copies_for(const CausalLog& log, NodeId follower, PartitionId partition,
+                      const Span& time) {
   const auto all = log.node(follower).full_copies.find(partition);
   if (all == log.node(follower).full_copies.end()) return {};
   std::size_t count = 0;
@@ -163,26 +238,31 @@ std::string full_copies_for(const CausalLog& log, NodeId follower, PartitionId p
     last = &each;
   }
   if (last == nullptr) return {};
-  const std::string out = to_name(follower) + " needed " +
-                          (count == 1 ? "a full copy" : std::to_string(count) + " full copies") +
-                          " of " + to_name(partition) + ". " + last->who +
-                          (count == 1 ? " began it at " : " began the last at ") +
-                          to_seconds_text(last->at) + ", because ";
+  const CauseLink copies{.kind = count == 1 ? Kind::full_copy : Kind::full_copies,
+                         .hosts = {host_of(follower)},
+                         .peers = {host_of(last->node)},
+                         .at = last->at,
+                         .partition = partition,
+                         .count = count};
   using enum fact::FullCopyBegun::Reason;
   switch (std::get<fact::FullCopyBegun>(last->fact).reason) {
     case other_history:
-      return out + "the follower's log was lost, had diverged, or was being replaced";
+      return tree(copies, tree({.kind = Kind::other_history}));
     case log_too_short:
-      return out + "its backlog no longer held the writes that the follower lacked";
+      return tree(
+          copies,
+          tree({.kind = Kind::log_too_short,
+                .settings = {{.path = "sync.delta-log.backlog", .alternatives = {"1GiB"}}}}));
     case buffer_overflow:
-      return out + "the writes during the previous copy had overflowed `buffer`";
+      return tree(copies,
+                  tree({.kind = Kind::buffer_overflow,
+                        .settings = {replication_setting(log.options(), "buffer", {"1GiB"})}}));
   }
   return {};
 }
 
-std::optional<Cause> stopped_follower(const CausalLog& log, const Operation& write, NodeId node,
-                                      Instant now) {
-  if (write.result == ResultKind::ok) return std::nullopt;
+Links stopped_follower(const CausalLog& log, const Operation& write, NodeId node, Instant now) {
+  if (write.result == ResultKind::ok) return {};
   for (const auto& [holder, copies] : log.copies(write.key)) {
     const auto repairs = log.node(holder).repairs.find(log.world().partition_of_key(write.key));
     if (holder == node || repairs == log.node(holder).repairs.end() || copies.empty() ||
@@ -192,12 +272,13 @@ std::optional<Cause> stopped_follower(const CausalLog& log, const Operation& wri
     const auto* const failed = std::get_if<fact::RepairFailed>(&last.fact);
     if (failed == nullptr || last.at > now.at || failed->code != fact::RepairFailed::Code::diverged)
       continue;
-    return {{last.at,
-             to_name(holder) +
-                 " keeps the write, which the new primary never had. It stopped following at " +
-                 to_seconds_text(last.at) + ", because " + failed->reason}};
+    return tree({.kind = Kind::diverged_follower,
+                 .hosts = {host_of(holder)},
+                 .at = last.at,
+                 .settings = {replication_setting(log.options(), "diverged", {"truncate"})},
+                 .quote = failed->reason});
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace rejoin::sim::why

@@ -1,91 +1,74 @@
-// The parts from which why.cpp puts its causes together. The invariants of why.hpp apply.
+// The parts from which why.cpp follows a write. The invariants of why.hpp apply. A function returns
+// no links if its case does not apply.
 #pragma once
 
-#include <functional>
+#include <optional>
+#include <vector>
 
 #include "sim/run/causes/causal_log.hpp"
+#include "sim/run/causes/links.hpp"
 
 namespace rejoin::sim::why {
 
-using Cause = ReadDiagnosis::Cause;
 using Instant = CausalLog::Instant;
 using Noted = CausalLog::Noted;
 
-// ---- Phrases (why_words.cpp) ----
+// Returns the span that includes that time.
+[[nodiscard]] std::optional<Span> span_at(const std::vector<Span>& spans, MonotonicTime at);
 
-// Introduces the reason for which a replica rejected a write.
-inline constexpr const char* kWhichKept = ", which kept ";
+// ---- Versions (why_versions.cpp) ----
 
-[[nodiscard]] inline bool is_unserved(const Operation& operation) {
-  return operation.result == ResultKind::none || operation.result == ResultKind::unavailable;
-}
-// `write` or `delete`.
-[[nodiscard]] std::string noun_of(const Operation& write);
-// `client-1 wrote key-7 in step T3, acknowledged at 46.028s`.
-[[nodiscard]] std::string opening(const Operation& write);
-[[nodiscard]] std::string was_down(NodeId node, const Span& down);
-[[nodiscard]] std::string never_reached(NodeId node, const Span& down, const Operation& write);
-// No message ever carried a preloaded write, so there is no chain of events to follow.
-[[nodiscard]] std::string of_preloaded(const CausalLog& log, const Operation& write, NodeId node,
-                                       Instant now);
-// Why the repair that began with `start` did not fetch the key from a source that had it.
-[[nodiscard]] std::string why_not_fetched(const CausalLog& log, const Noted& start, const Key& key);
+// Explains why the write `won` was preferred to `lost`, by a replica or in the answer to a read.
+[[nodiscard]] Links preference(const CausalLog& log, const Operation& lost, RequestId won,
+                               bool in_read);
+// The write `older` has survived `newer`, which had seen it, because its client tried it twice.
+[[nodiscard]] Links retried_write(const CausalLog& log, const Operation& older,
+                                  const Operation& newer, Instant now);
 
-// The text as a further sentence, after a full stop.
-[[nodiscard]] std::string sentence(std::string text);
-// Several replicas often reject a write for the same reason, which is then given once.
-void add_sentence(std::string& summary, const std::string& text);
+// A retry has made the write take effect again, after another one had replaced it.
+[[nodiscard]] Links repeated_write(const CausalLog& log, const Operation& write, Instant now);
 
 // ---- Hints (why_hints.cpp) ----
 
-// `last` is the latest HintStored or HintEnded. The text continues a sentence about the owner.
-[[nodiscard]] std::string fate_of_hint(const CausalLog& log, const Noted& last, Instant now);
+// `last` is the latest HintStored or HintEnded for that owner.
+[[nodiscard]] Links fate_of_hint(const CausalLog& log, const Noted& last, NodeId owner,
+                                 Instant now);
+// The cluster keeps hints, but stored none for a write that a node confirmed before its sync.
+[[nodiscard]] Links of_late_sync(const CausalLog& log, const Noted& crash, RequestId write);
+// Returns the node whose hint brought `write` to `owner` at that time, or nothing for another
+// repair.
+[[nodiscard]] std::vector<Address> hint_source(const CausalLog& log, RequestId write, NodeId owner,
+                                               MonotonicTime at);
 
-// Why a node that syncs periodically had confirmed a write that it lost in `crash`, in parentheses.
-// Empty unless the cluster keeps hints, and none was stored for that write.
-[[nodiscard]] std::string of_late_sync(const CausalLog& log, const Noted& crash, RequestId write);
+// ---- Leaders and owners (why_leaders.cpp) ----
 
-// Names what brought `write` to `owner` at that time: `a repair`, or `a hint from node-1`.
-[[nodiscard]] std::string repair_or_hint(const CausalLog& log, RequestId write, NodeId owner,
-                                         MonotonicTime at);
-
-// ---- Leaders (why_leaders.cpp) ----
-
-// Whether a node had the write, or a newer one, at that instant.
-using Holds = std::function<bool(NodeId, Instant)>;
-
-// The first node that took over the partition without an acknowledged write, and still lacks it.
-[[nodiscard]] std::optional<Cause> lossy_failover(const CausalLog& log, const Operation& write,
-                                                  Instant now, const Holds& holds);
-
-// Empty unless a node took over the key's partition after a wipe, before it had caught up.
-[[nodiscard]] std::string empty_leader(const CausalLog& log, const Key& key, Instant now);
-
-// Empty unless a former leader answered the read, and a successor had acknowledged the write.
-[[nodiscard]] std::string deposed_leader(const CausalLog& log, const Operation& read,
-                                         const Operation& missed);
-
-// The span that includes that time.
-[[nodiscard]] std::optional<Span> span_at(const std::vector<Span>& spans, MonotonicTime at);
-
-// The change of the map that left the write only on former owners.
-[[nodiscard]] std::optional<Cause> stranding_move(const CausalLog& log, const Operation& write,
-                                                  Instant now, const Holds& holds);
-
-// Set if the node has the write in its Raft log, and has not applied it.
-[[nodiscard]] std::optional<Cause> only_in_log(const CausalLog& log, const Operation& write,
-                                               NodeId node, Instant now);
-
-// Empty unless the catch-up that began with `start`, a RepairStarted, still needed a snapshot.
-[[nodiscard]] std::string awaited_snapshot(const CausalLog& log, const Noted& start, Instant now);
-
-// `node-2 needed 3 full copies ...`, and the reason for the last. Empty if there was none in that
-// time.
-[[nodiscard]] std::string full_copies_for(const CausalLog& log, NodeId follower,
-                                          PartitionId partition, const Span& time);
-
-// Set if `node` lacks an unacknowledged write that is left on a follower which has stopped.
-[[nodiscard]] std::optional<Cause> stopped_follower(const CausalLog& log, const Operation& write,
-                                                    NodeId node, Instant now);
+// A node took over the partition without an acknowledged write, and still lacks it.
+[[nodiscard]] Links lossy_failover(const CausalLog& log, const Operation& write, Instant now);
+// A node took over the key's partition after a wipe, before it had caught up.
+[[nodiscard]] Links empty_leader(const CausalLog& log, const Key& key, Instant now);
+// A former leader answered the read, and a successor had acknowledged the write.
+[[nodiscard]] Links deposed_leader(const CausalLog& log, const Operation& read,
+                                   const Operation& missed);
+// A node that was no longer a member acknowledged the write as one of its owners.
+[[nodiscard]] Links old_map(const CausalLog& log, const Operation& write);
+// A change of the map left the write only on former owners.
+[[nodiscard]] Links stranding_move(const CausalLog& log, const Operation& write, Instant now);
+// A change of the map had made the node an owner.
+[[nodiscard]] Links gained(const CausalLog& log, NodeId node, PartitionId partition,
+                           MonotonicTime now);
+// Whether the node was an owner in the newest map at that time.
+[[nodiscard]] bool owned_at(const CausalLog& log, NodeId node, PartitionId partition,
+                            MonotonicTime at);
+// The node has the write in its Raft log, and has not applied it.
+[[nodiscard]] Links only_in_log(const CausalLog& log, const Operation& write, NodeId node,
+                                Instant now);
+// The catch-up that began with `start`, a RepairStarted, still needed a snapshot.
+[[nodiscard]] Links awaited_snapshot(const CausalLog& log, const Noted& start, Instant now);
+// Counts the full copies that a follower needed in that time, and gives the reason for the last.
+[[nodiscard]] Links full_copies_for(const CausalLog& log, NodeId follower, PartitionId partition,
+                                    const Span& time);
+// `node` lacks an unacknowledged write that is left on a follower which has stopped.
+[[nodiscard]] Links stopped_follower(const CausalLog& log, const Operation& write, NodeId node,
+                                     Instant now);
 
 }  // namespace rejoin::sim::why

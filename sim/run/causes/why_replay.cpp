@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/records/run_events.hpp"
+#include "model/text/cause_text.hpp"
 #include "sim/run/causes/causal_log.hpp"
 #include "sim/run/causes/why.hpp"
 
@@ -39,7 +40,7 @@ void explain(const Schedule& schedule, const RunOptions& options,
                                         : log.world().find_write(each.missed);
     if (missed == nullptr) continue;
     const std::string& text = texts[each.read] =
-        why_read_missed(log, *operations.at(each.read), *missed).summary;
+        cause_text({.links = why_read_missed(log, *operations.at(each.read), *missed)});
     if (options.events != nullptr) options.events->stale_reads.at(each.read).why = text;
   }
   for (ReadRecord& read : record.reads) {

@@ -1,9 +1,10 @@
 """`rejoin explain` names failovers, former leaders and overload, and only where they are the cause."""
 
+import json
 import re
 import unittest
 
-from support import Case, rejoin
+from support import ROOT, Case, rejoin
 
 FAILOVER = """
 cluster: { nodes: 3, partitions: 1, clients: 2 }
@@ -88,7 +89,7 @@ timeline:
   - { label: deaf, at: 5s, cut: { from: nodes, to: follower(key-1) }, for: 20s }
 check: [operations-succeed: { availability: 99% }]
 """
-        self.assertIn("messages from node-1 and node-2 to node-3 were cut off (step deaf)", self.cause(deaf))
+        self.assertIn("node-3 knew no leader of partition-0: messages from node-1 to node-3 were cut off (step deaf)", self.cause(deaf))
         deaf = deaf.replace("think:", "via: node-1, think:")
         self.passing(deaf)
         self.assertEqual(self.broken(deaf, "raft.check-quorum=false"), {"operations-succeed"})
@@ -197,7 +198,8 @@ timeline:
   - { read: a }
 check: [no-stale-read]
 """)
-        self.assertEqual((cause.count("the clock of node-2"), cause.count("with the same result")), (1, 2))
+        self.assertEqual(cause.count("the clock of node-2"), 1)
+        self.assertIn("reached node-1, node-2 and node-3", cause)
 
     def test_every_slow_disk_is_named(self):
         cause = self.cause("""
@@ -268,7 +270,7 @@ sync: redis
 timeline: [{ at: 2s, write: a }, { at: 9500ms, write: a }, { after: 100ms, restart: primary(a) }, { at: 40s, wait: true }]
 check: [acknowledged-writes-survive]
 """)
-        self.assertRegex(cause, "resumed as primary.*before it was durable.*its leader's copy")
+        self.assertRegex(cause, "resumed as primary.*before it was durable.*their leader's copy")
 
     def test_a_partition_without_a_leader(self):
         text = "replicate: raft\ntimeline: [write: a, { at: 5s, crash: [primary(a), follower(a)] }, read: a]\n"
@@ -304,6 +306,71 @@ check: [last-reads-answered]
 
     def test_a_slow_network_is_not_called_a_queue(self):
         self.assertNotIn("queue", self.cause("overload/retry-storm", "host.service=1us", "network.latency-by-purpose.foreground=5s"))
+
+
+class Origins(Case):
+    """A cause goes back to a fault, a step or a setting. The scenarios are in causes/."""
+
+    def check(self, name, *patterns, without="They also need"):
+        done = rejoin("run", ROOT / f"tests/e2e/cluster/causes/{name}.yaml", "--format", "json")
+        cause = next(iter(json.loads(done.stdout)["cause_details"].values()))
+        self.assertRegex(cause["says"], ".*".join(patterns))
+        self.assertNotIn(without, cause["says"])
+        return cause
+
+    def test_the_faults_of_a_lost_write_are_confirmed(self):
+        self.check("three-wipes", "Reruns confirm the cause: step first with step second with step third$")
+        links = self.check("cut-and-wipe", "to node-2 and node-3 at 6.000s")["links"]
+        self.assertEqual([(each["kind"], each["parent"], each["steps"], each["state"]) for each in links[:5]], [
+            ("write", None, [], "observed"), ("stored", 0, [], "observed"), ("wiped", 1, ["disk"], "confirmed"),
+            ("sent", 0, [], "observed"), ("message-cut", 3, ["split"], "confirmed")])
+
+    def test_an_eviction_names_the_accuser(self):
+        self.check("false-suspicion", "node-6 had suspected node-2 at 21.781s", "step starved", "down at 25.781s")
+        self.check("deaf-accusers", "node-8 had suspected node-1", "to node-8 were delayed", without="disk")
+
+    def test_a_timeout_that_is_shorter_than_the_round_trip(self):
+        self.check("eviction-loop", "`membership.timeout` is 100ms", "takes 240ms", "about every 5s")
+        self.check("slow-election", "`raft.election` is 150ms..300ms", "takes 400ms")
+
+    def test_why_nobody_took_over(self):
+        self.check("slow-failover", "had not declared node-3 down: that takes 30 failed checks")
+
+    def test_an_unclean_election(self):
+        self.check("unclean-election", "node-4 had been out of the in-sync set", "`unclean: true`",
+                   "node-4 was down from 40.000s", without="durable")
+
+    def test_a_retried_write(self):
+        self.check("retried-write", "client-1/135 to node-1", "through node-2", "first try came back", "step split")
+        self.check("retry-after-delete", "client-2/74", "through node-3 at 30.650s, after client-1 had read and deleted it",
+                   without="unknown")
+        self.assertIn("took effect a second time", self.report("cases/retry-dated-anew")["causes"]["linearizable"])
+
+    def test_a_removed_node_on_its_old_map(self):
+        self.check("old-map", "node-4 acknowledged it by its old map", "step rm", "old disk at 41.000s, in step boot",
+                   without="did not own")
+
+    def test_a_first_copy_that_is_still_running(self):
+        self.check("first-copy", "to node-2 that began at 5.000s was still running", "`fetch.throttle`", "step wipe")
+        self.check("new-owner", "given partition-0 to node-3", "had not ended", "joined", "step grow", without="wiped")
+
+    def test_a_latency_limit_is_explained_by_an_operation_above_it(self):
+        cause = self.check("slow-writes", "of repair data", "removed node-8", without="After the faults")
+        self.assertGreater(cause["links"][0]["duration_ns"], 100_000_000)
+
+    def test_a_fault_after_the_symptom_is_not_cited(self):
+        cause = self.report("""
+cluster: { nodes: 3, partitions: 1 }
+timeline:
+  - { label: early, at: 1s, isolate: node-3, for: 1s }
+  - { write: { key: a, via: node-1 } }
+  - { at: 3s, read: { key: a, via: node-3 } }
+  - { label: late, at: 5s, isolate: node-2, for: 1s }
+  - { write: { key: a, via: node-1 } }
+  - { at: 8s, read: { key: a, via: node-2 } }
+check: [linearizable]
+""")["causes"]["linearizable"]
+        self.assertRegex(cause, "Reruns confirm the cause: step early$")
 
 
 unittest.main()

@@ -93,7 +93,7 @@ network: { latency: 5ms, links: [{ from: node-1, to: node-3, latency: 30ms }] }
 timeline: [{ at: 5s, write: { key: a, via: node-1 } }, crash: [node-1, node-2], { after: 5s }]
 check: [durable-copies]
 """)
-        self.assertRegex(why, r"node-2 appended it to its Raft log at 5\.0\d+s, but had not applied it")
+        self.assertRegex(why, r"node-2 and node-3 appended it to their Raft logs by 5\.0\d+s, but had not applied it")
 
     def test_a_new_replica_is_not_called_a_stranger(self):
         why, _ = self.screen("""cluster: { nodes: 2, initial-members: 1, replication: 2, partitions: 1 }

@@ -62,9 +62,47 @@ def weak_store(rng, seed, offered):
     }
 
 
+def control_plane(rng, seed, _offered):
+    """Leaders and failure detectors, with timeouts that may not fit their faults or their network."""
+    count = rng.choice([3, 4, 5, 7])
+    nodes = [f"node-{n}" for n in range(1, count + 1)]
+    primary = {"primary": {"acks": rng.choice(["primary", "in-sync", "in-sync"]), "lag": rng.choice(["2s", "30s"]),
+                           "unclean": rng.random() < 0.5, "fence": rng.random() < 0.7}}
+    primary["primary"]["unclean"] &= primary["primary"]["acks"] == "in-sync"
+    replicate = rng.choice([primary, primary, "raft"])
+    orders = [] if replicate == "raft" else [{"promote": "follower(key-1)"}]
+    swim = {"swim": {"lifeguard": False, "indirect-checks": rng.choice([0, 1]), "stream-fallback": False}}
+    steps = []
+    for at in sorted(rng.sample(range(4, 20), rng.randint(1, 3))):
+        node = rng.choice(["leader", "primary(key-1)", "primary(key-1)", "follower(key-1)", rng.choice(nodes)])
+        lasts = {"for": f"{rng.randint(4, 20)}s"}
+        steps.append({"at": f"{at}s", "may-miss": True} | rng.choice([
+            {"crash": node} | lasts, {"crash": node} | lasts, {"isolate": node} | lasts, {"pause": node} | lasts,
+            {"cut": {"from": "nodes", "to": node}} | lasts,
+            {"slow-link": {"from": "nodes", "to": node, "extra": "6s", "one-way": True}} | lasts,
+            {"remove": rng.choice(nodes)}, *orders,
+        ]))
+    load = {"keys": "key-1..key-4", "for": "25s", "clients": 2, "think": "300ms..900ms"}
+    return {
+        "format": 1, "seed": seed, "replicate": replicate,
+        "cluster": {"nodes": count, "partitions": 1, "clients": 2, "replication": rng.choice([2, 3])},
+        "membership": {"detector": rng.choice(["heartbeat", "heartbeat", swim, "phi-accrual"]), "interval": "1s",
+                       "timeout": rng.choice(["500ms", "500ms", "100ms"]), "remove-after": rng.choice(["never", "0s"])},
+        "network": {"latency": rng.choice(["1ms", "1ms", "70ms"])},
+        "raft": {"heartbeat": "150ms", "election": rng.choice(["500ms..1s", "500ms..1s", "2s..4s"]),
+                 "pre-vote": rng.random() < 0.8},
+        "client": {"timeout": "3s", "try-timeout": "600ms"},
+        "timeline": [{"at": "3s", "background": True, "workload": load}, *steps, {"at": "45s", "read": "key-1..key-4"}],
+    } | rng.choice([
+        {"check": DATA_CHECKS}, {"check": DATA_CHECKS}, {"check": SERVICE}, {"check": ["no-false-eviction"]},
+        {"check": [{"majority-serves": {"within": "1s"}}]}, {"check": ["raft-stable-leader"]},
+        {"expect": {"metrics": {rng.choice(["failovers", "members_removed", "false_positives"]): {"at-most": 0}}}},
+    ])
+
+
 def draw(seed, offered):
     rng = random.Random(f"causes {seed}")
-    scenario = (procedure if seed % 2 else weak_store)(rng, seed, offered)
+    scenario = [weak_store, procedure, control_plane][seed % 3](rng, seed, offered)
     harmless = rng.choice([
         {"slow-disk": {"target": "nodes", "factor": 1, "extra": "1us"}},
         {"slow-cpu": {"target": "nodes", "service": "1us"}},

@@ -71,7 +71,27 @@ def with_only(kept, scenario, report, ended):
     return scenario | {"timeline": steps + ends}
 
 
-def examine(binary, offered, keep, seed):
+def order_problems(cause, report):
+    """Yield what the cause cites from after its symptom, by its links and by its sentences."""
+    symptom = cause["symptom"]["at_ns"]
+    violation = next((each for each in report["violations"] if each["invariant"] == cause["failure"]), None)
+    if violation and symptom > int(violation["fields"].get("returned_ns", violation["at_ns"])):
+        yield "the symptom itself"
+    began = {row["label"]: row["at_ns"] for row in report["transitions"]}
+    yield from (link for link in cause["links"] if (link["at_ns"] or 0) > symptom)
+    yield from (step for step in re.findall(r"step ([\w-]+)", cause["says"]) if began.get(step, 0) > symptom)
+    yield from (time for time in re.findall(r"\b(\d+\.\d{3})s", cause["says"]) if round(float(time) * 1000) > symptom // 10**6)
+
+
+def doubted_steps(cause):
+    """Return the steps that a link names, and that the result of the reruns does not confirm."""
+    linked = {step for link in cause["links"] for step in link["steps"]}
+    unexplained = set(re.findall(r"step ([\w-]+)", cause["says"].partition("They also need")[2]))
+    needed = set().union(*cause["minimal_sets"]) if cause["minimal_sets"] else linked
+    return linked & unexplained | linked - needed
+
+
+def examine(binary, offered, keep, is_brief, seed):
     """Return None if the scenario does not fail, or else what was checked and what is wrong."""
     scenario = failures.draw(seed, offered)
     with tempfile.TemporaryDirectory() as folder:
@@ -90,15 +110,22 @@ def examine(binary, offered, keep, seed):
         if keep:
             (keep / f"{seed}.yaml").write_text(json.dumps(scenario, indent=1))
             (keep / f"{seed}.txt").write_text(done.stdout)
-        trace = statements.normalized(rejoin('run "$FILE" --trace').stdout)
-        kinds = {each["label"]: each["fault"] for each in report["faults"]}
-        ended = ended_outages(scenario, kinds, trace)
         counts, wrong = Counter(), []
 
         def check(topic, holds, subject):
             counts[topic] += 1
             if not holds:
                 wrong.append(f"{topic}: {subject}")
+
+        for details in report["cause_details"].values():
+            late = list(order_problems(details, report))
+            check("causes in order", not late, late)
+            check("causes without doubt", not doubted_steps(details), details["says"])
+        if is_brief:
+            return counts, wrong
+        trace = statements.normalized(rejoin('run "$FILE" --trace').stdout)
+        kinds = {each["label"]: each["fault"] for each in report["faults"]}
+        ended = ended_outages(scenario, kinds, trace)
 
         @functools.cache
         def broken(kept):
@@ -116,7 +143,7 @@ def examine(binary, offered, keep, seed):
             for said, holds in statements.check(cause, trace, kinds, failed.get(name, 0) - 0.4):
                 check("statements", holds, said)
             sets = report["confirmed"].get(name, [])
-            for step in set(re.findall(r"step ([\w-]+)", cause)) & set(kinds) if sets else []:
+            for step in set(re.findall(r"(?<!, in )step ([\w-]+)", cause)) & set(kinds) if sets else []:
                 check("blamed faults", any(step in each for each in sets), step)
             for each in map(frozenset, sets if name in failed else []):
                 for kept in [each, *(each - {step} for step in each)]:
@@ -134,10 +161,17 @@ def examine(binary, offered, keep, seed):
         for command in re.findall(rf"(?m)^(?:Next|More)[^:]*: +(.*{binary.name} .*)", done.stdout):
             followed = shell(binary, folder, command)
             check("commands", followed.returncode in (0, 1), (command, followed.stderr))
+            if re.search(" --(set|sync) ", command):
+                check("cures", followed.returncode == 0, command)
         if seed % 5 == 0:
             found = json.loads(rejoin('explain "$FILE" -j 1 --reseeds 0 --format json').stdout)
             for each in report["confirmed"].get(found["failure"]["name"], []):
                 check("sets that explain finds too", each in found["causes"], (each, found["causes"]))
+            if found["failure"]["name"] in report["confirmed"]:
+                cause = report["cause_details"][found["failure"]["name"]]
+                # With its larger budget, `explain` can find further sets.
+                if cause["minimal_sets"] == found["cause"]["minimal_sets"]:
+                    check("causes that explain repeats", cause == found["cause"], (cause["says"], found["cause"]["says"]))
         return counts, wrong
 
 
@@ -148,6 +182,7 @@ def main():
     parser.add_argument("--seed", type=int, default=1, help="the first seed")
     parser.add_argument("-j", type=int, default=1, metavar="N", help="processes (default: 1)")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="save the scenarios and first screens here")
+    parser.add_argument("--brief", action="store_true", help="check only the order and confirmation of each cause")
     options = parser.parse_args()
     if options.keep:
         options.keep.mkdir(parents=True, exist_ok=True)
@@ -155,7 +190,7 @@ def main():
     seeds = range(options.seed, options.seed + 20 * options.failures)
     totals = Counter(wrong=0)
     with multiprocessing.Pool(options.j) as pool:
-        work = functools.partial(examine, binary, failures.load_catalog(str(binary)), options.keep)
+        work = functools.partial(examine, binary, failures.load_catalog(str(binary)), options.keep, options.brief)
         for seed, result in zip(seeds, pool.imap(work, seeds), strict=True):
             if result is None:
                 continue
@@ -165,8 +200,8 @@ def main():
             if totals["failures"] == options.failures:
                 break
     print("\n".join(f"{count:6} {topic}" for topic, count in sorted(totals.items())))
-    is_thorough = all(totals[topic] >= options.failures / 2
-                      for topic in ("failures", "statements", "reruns", "steps in the table", "commands"))
+    topics = ["causes in order"] + ([] if options.brief else ["statements", "reruns", "steps in the table", "commands"])
+    is_thorough = all(totals[topic] >= options.failures / 2 for topic in ["failures", *topics])
     return int(totals["wrong"] > 0 or totals["unexplained"] >= MAX_UNEXPLAINED * options.failures or not is_thorough)
 
 

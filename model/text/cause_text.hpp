@@ -1,0 +1,31 @@
+// The renderer of causes. Every report gets its `Why:` from here.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/records/cause.hpp"
+
+namespace rejoin {
+
+// Returns the links and the result of the reruns as sentences, without the final full stop.
+[[nodiscard]] std::string cause_text(const FailureCause& cause);
+
+// Returns the labels of all steps that cause_text names.
+[[nodiscard]] std::vector<std::string> named_steps(const FailureCause& cause);
+
+// A statement about one replica that missed or lost the write, for a list of events.
+struct WriteLoss {
+  MonotonicTime at{};
+  std::vector<Address> senders{};  // Both are empty unless a message was lost.
+  std::vector<Address> receivers{};
+  std::string text{};
+};
+[[nodiscard]] std::vector<WriteLoss> write_losses(const FailureCause& cause);
+
+// Returns the stable name that JSON uses, such as `unclean-election`.
+[[nodiscard]] std::string_view link_name(LinkKind kind);
+
+}  // namespace rejoin

@@ -1,0 +1,22 @@
+// The wording of each kind of link. Only cause_text.cpp reads the patterns.
+//
+// In a pattern, `{hosts}` is a placeholder, `{was/were}` agrees with the number of hosts, and
+// `{voter%voters}` agrees with the count. A part in square brackets is left out if one of its
+// placeholders is empty. A pattern that begins with punctuation or a space continues the previous
+// clause in that way, and one that begins with a full stop is always a sentence of its own.
+#pragma once
+
+#include "model/records/cause.hpp"
+
+namespace rejoin {
+
+struct LinkPhrase {
+  LinkKind kind{};
+  const char* name = nullptr;
+  const char* pattern = nullptr;
+  const char* before_reason = ": ";  // It introduces the first link below this one.
+};
+
+[[nodiscard]] const LinkPhrase& phrase_of(LinkKind kind);
+
+}  // namespace rejoin

@@ -1,0 +1,123 @@
+// Explains why a leader was replaced, why it was not, and why its successor could lack writes.
+#include <algorithm>
+
+#include "sim/faults/fault.hpp"
+#include "sim/run/causes/analyses.hpp"
+
+namespace rejoin::sim::why {
+
+namespace {
+
+// A primary is appointed by the cluster's leader, whereas a Raft group elects its own leader.
+bool has_controller(const Case& run) {
+  return run.record.replicate == "primary";
+}
+
+// Returns since when the node had been neither in sync nor eligible, when it was last appointed.
+std::optional<MonotonicTime> out_of_sync_since(const Case& run, NodeId node, PartitionId partition,
+                                               MonotonicTime until) {
+  std::optional<MonotonicTime> since;
+  std::optional<MonotonicTime> at_election;
+  std::uint64_t version = 0;
+  NodeId primary;
+  for_each_fact<fact::InSyncChanged>(run, until, [&](const Noted& noted, const auto& set) {
+    if (set.partition != partition || set.version <= version) return;
+    version = set.version;
+    if (std::exchange(primary, set.primary) != node && primary == node) at_election = since;
+    if (std::ranges::count(set.in_sync, node) + std::ranges::count(set.eligible, node) != 0) {
+      since.reset();
+    } else if (!since) {
+      since = noted.at;
+    }
+  });
+  return at_election;
+}
+
+}  // namespace
+
+Links no_failover(const Case& run, PartitionId partition, Period time) {
+  NodeId leader;
+  for (const CausalLog::Promotion& each : run.log->promotions(partition, {kForever, UINT64_MAX})) {
+    if (each.when.at > time.until) break;
+    // A successor that came late in that time does not change why the wait was long.
+    if (each.when.at > time.from && !leader.is_none()) {
+      time.until = each.when.at;
+      break;
+    }
+    leader = each.node;
+  }
+  if (leader.is_none()) return {};
+  const NodeOptions& options = run.schedule.node;
+  const CauseLink link{.kind = Kind::no_failover,
+                       .hosts = {host_of(leader)},
+                       .at = time.from,
+                       .until = time.until,
+                       .partition = partition};
+  const DurationRange election = options.raft.election;
+  const auto range_text = [election](int divisor) {
+    return rejoin::to_text(election.min / divisor) + ".." + rejoin::to_text(election.max / divisor);
+  };
+  const std::optional<Span> down = span_at(run.log->node(leader).down, time.until);
+  const Links timeout =
+      down && time.from - down->from < election.max
+          ? tree({.kind = Kind::election_timeout,
+                  .settings = {{"raft.election", range_text(1), {range_text(5)}}}})
+          : Links{};
+  if (!has_controller(run)) return tree(link, timeout);
+  const NodeId controller = leader_at(run, time.until);
+  if (controller == leader)
+    return tree(link, tree({.kind = Kind::leads_cluster, .hosts = link.hosts}), timeout);
+  Links reasons = nondetection(run, {controller, leader, time.until});
+  if (reasons.empty()) return tree(link, nondetection(run, {controller, leader, time.from}));
+  reasons.front().at.reset();  // The link above gives that time.
+  return tree(link, reasons);
+}
+
+Links loss_of_role(const Case& run, std::optional<PartitionId> partition, const HealthView& view) {
+  const bool is_appointed = partition && has_controller(run);
+  if (is_appointed) {
+    Links out = detection(run, {leader_at(run, view.at), view.target, view.at});
+    if (!out.empty()) return out;
+  }
+  if (span_at(run.log->node(view.target).outside, view.at))
+    return removal(run, view.target, view.at);
+  const DurationRange election = run.schedule.node.raft.election;
+  const Address host = host_of(view.observer);
+  const Period before{view.at - 3 * election.max - (is_appointed ? 2s : 0s), view.at};
+  Links out =
+      obstacles(run, host, {view.target}, before, is_appointed ? Traffic::health : Traffic::data);
+  if (is_appointed) return out;
+  out = or_timeout(
+      out, short_timeout(run, host, {view.target}, view.at, {"raft.election", election.min}));
+  return out.empty() && !partition ? of_unrest(run, before) : out;
+}
+
+Links unsafe_election(const Case& run, const CauseLink& failover) {
+  if (!has_controller(run) || !failover.at || !failover.partition) return {};
+  const NodeOptions& options = run.schedule.node;
+  const NodeId node = node_of(failover.hosts.front());
+  for (const FaultRecord& each : run.record.faults) {
+    constexpr Duration kOrderTime = 10s;
+    if (!Faults::find(each.fault)->traits.promotes || std::ranges::count(each.nodes, node) == 0 ||
+        each.at > *failover.at || each.at + kOrderTime < *failover.at)
+      continue;
+    CauseLink order{.kind = Kind::promoted, .hosts = failover.hosts, .at = each.at};
+    run.blame(order, each.label);
+    return tree(order);
+  }
+  const CitedSetting unclean = replication_setting(options, "unclean", {"false"});
+  const CitedSetting acks = replication_setting(options, "acks", {"in-sync", "majority"});
+  const auto since = out_of_sync_since(run, node, *failover.partition, *failover.at);
+  if (since && unclean.value == "true")
+    return tree({.kind = Kind::unclean_election,
+                 .hosts = failover.hosts,
+                 .at = since,
+                 .partition = failover.partition,
+                 .settings = {unclean}});
+  const bool was_acknowledged_early =
+      failover.kind == Kind::lossy_failover || failover.kind == Kind::deposed_writer;
+  if (acks.value != "primary" || !was_acknowledged_early) return {};
+  return tree({.kind = Kind::asynchronous, .settings = {acks}});
+}
+
+}  // namespace rejoin::sim::why

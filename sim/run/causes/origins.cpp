@@ -1,0 +1,378 @@
+// Traces each link of a cause back to the steps and the earlier events behind it.
+#include <algorithm>
+#include <functional>
+
+#include "sim/faults/fault.hpp"
+#include "sim/run/causes/analyses.hpp"
+
+namespace rejoin::sim::why {
+
+namespace {
+
+// Every origin precedes its link, so a chain ends by itself. This bound keeps it readable.
+constexpr int kOriginLevelsMax = 3;
+
+NodeId first_node(const std::vector<Address>& hosts) {
+  return hosts.empty() || is_client(hosts.front()) ? NodeId() : node_of(hosts.front());
+}
+
+// An obstacle needs a link that says what it led to, whereas a decision speaks for itself.
+Links introduced(CauseLink heading, const Links& reasons) {
+  constexpr Kind kDecisions[] = {Kind::declared_down, Kind::suspected, Kind::evicted,
+                                 Kind::evicted_repeatedly, Kind::removed_by_operator};
+  if (reasons.empty() || std::ranges::count(kDecisions, reasons.front().kind) != 0) return reasons;
+  return tree(std::move(heading), reasons);
+}
+
+class OriginSearch {
+ public:
+  // `all` are the links that the cause has so far.
+  OriginSearch(const Case& run, const Links& all, CauseLink& link)
+      : run_(run), all_(all), link_(link) {}
+
+  void blame_steps() {
+    switch (link_.kind) {
+      case Kind::down_during_write:
+      case Kind::down_without_write:
+        if (at_ != MonotonicTime{} || last_outage(node_, at_) != nullptr)
+          return blame_outage(node_, &Outage::step);
+        at_ = link_.until.value_or(at_);  // The node had never run.
+        return blame_faults([](const FaultSpec& each) { return each.traits.adds_member; });
+      case Kind::down_on_arrival:
+      case Kind::starting_on_arrival:
+      case Kind::unsynced_at_crash:
+      case Kind::unsynced_at_halt:
+      case Kind::missing_after_restart:
+      case Kind::receiver_gone:
+        return blame_outage(node_, &Outage::step);
+      case Kind::hint_lost:
+      case Kind::hint_holder_down:
+        return blame_outage(peer_, &Outage::step);
+      case Kind::wiped:
+      case Kind::data_wiped:
+      case Kind::restored:
+        return blame_outage(node_, &Outage::ended_by);
+      case Kind::missing_on_disk:
+        blame_outage(node_, &Outage::step);
+        return blame_faults([](const FaultSpec& each) { return each.traits.misreports_disk; });
+      case Kind::message_cut:
+      case Kind::message_lost:
+        return blame_act();
+      case Kind::old_address:
+        return blame_faults([](const FaultSpec& each) { return each.traits.changes_address; });
+      case Kind::founded:
+        return blame_outage(node_, &Outage::ended_by);
+      case Kind::joined:
+        return blame_faults([](const FaultSpec& each) { return each.traits.adds_member; });
+      case Kind::stamped_by_client:
+      case Kind::clock_behind:
+      case Kind::clock_set_back:
+      case Kind::trusted_lease:
+      case Kind::request_expired:
+        return blame_faults([](const FaultSpec& each) { return each.kind == FaultClass::clock; });
+      default:
+        return;
+    }
+  }
+
+  // This needs Case::provenance.
+  [[nodiscard]] Links earlier_events() {
+    switch (link_.kind) {
+      case Kind::in_flight:
+      case Kind::not_replicated:
+        return delay();
+      case Kind::not_member:
+      case Kind::not_rejoined:
+        return reasons_for_removal();
+      case Kind::outside:
+      case Kind::held_outside:
+        return removals();
+      case Kind::repair_running:
+      case Kind::repair_failed:
+        return silent_sources();
+      case Kind::too_few_owners:
+      case Kind::stranded:
+      case Kind::gained:
+      case Kind::first_copy:
+      case Kind::not_owner:
+        return change_of_members();
+      case Kind::accepted_old_repair:
+      case Kind::replaced_by_repair:
+        return late_hint();
+      case Kind::copying:
+        return reason_for_copy();
+      case Kind::behind_repair:
+        return reason_for_repair();
+      case Kind::old_map:
+        return return_of_removed();
+      case Kind::retried_write:
+        return first_try();
+      case Kind::lossy_resume:
+      case Kind::empty_leader:
+        link_.settings = {replication_setting(run_.schedule.node, "resume", {"false"})};
+        if (link_.settings.front().value != "true") link_.settings.clear();
+        return unsafe_election(run_, link_);
+      case Kind::lossy_failover:
+      case Kind::deposed_writer:
+      case Kind::deposed_reader:
+        return failover();
+      default:
+        return {};
+    }
+  }
+
+ private:
+  [[nodiscard]] const Outage* last_outage(NodeId node, MonotonicTime until) const {
+    const Outage* out = nullptr;
+    for (const Outage& each : run_.record.outages) {
+      if (each.node == node && each.from <= until) out = &each;
+    }
+    return out;
+  }
+
+  void blame_outage(NodeId node, std::string Outage::*step) {
+    if (const Outage* const outage = last_outage(node, at_)) run_.blame(link_, outage->*step);
+  }
+
+  void blame_act() {
+    if (run_.provenance == nullptr) return;
+    const Provenance::Act* last = nullptr;
+    const auto kind =
+        link_.kind == Kind::message_cut ? Interference::Kind::cut : Interference::Kind::lost;
+    for (const Provenance::Act& each : run_.provenance->acts) {
+      if (each.at <= at_ && each.kind == kind && each.from == host_of(peer_) &&
+          each.to == host_of(node_))
+        last = &each;
+    }
+    if (last != nullptr && run_.provenance->steps.contains(last->effect))
+      run_.blame(link_, run_.provenance->steps.at(last->effect));
+  }
+
+  // Blames the last fault of that sort on each node of the link, or any that reruns need.
+  void blame_faults(const std::function<bool(const FaultSpec&)>& is_able) {
+    for (const NodeId node : {node_, peer_}) {
+      const FaultRecord* last = nullptr;
+      for (const FaultRecord& each : run_.record.faults) {
+        if (each.at <= at_ && std::ranges::count(each.nodes, node) != 0 &&
+            is_able(*Faults::find(each.fault)) && (last == nullptr || run_.may_blame(each.label)))
+          last = &each;
+      }
+      if (last != nullptr) run_.blame(link_, last->label);
+    }
+  }
+
+  [[nodiscard]] Links delay() const {
+    if (peer_.is_none() || peer_ == node_) return {};
+    Links out = obstacles(run_, host_of(peer_), {node_}, {at_, link_.until.value_or(at_)});
+    // A follower that has fallen silent is sent little, so its obstacle may have shown earlier.
+    if (out.empty() && link_.kind == Kind::not_replicated && link_.until > at_ + 100ms)
+      out = obstacles(run_, host_of(peer_), {node_}, {at_ - 5s, at_});
+    if (out.size() == 1 && out.front().kind == Kind::slow_message) out.clear();
+    for (const Span& away : run_.log->node(node_).outside) {
+      if (out.empty() && away.from > at_ && away.until && away.until <= link_.until)
+        return removal(run_, node_, away.from);
+    }
+    return out;
+  }
+
+  [[nodiscard]] Links silent_sources() const {
+    std::vector<NodeId> sources(link_.peers.size());
+    std::ranges::transform(link_.peers, sources.begin(), node_of);
+    const MonotonicTime end = link_.until.value_or(at_);
+    Period time{end - run_.schedule.node.sync.fetch_timeout, end};
+    if (link_.until) time.from = std::max(time.from, at_);
+    const Links out = obstacles(run_, host_of(node_), sources, time);
+    return reaches_fault(out) ? out : Links{};
+  }
+
+  [[nodiscard]] Links late_hint() const {
+    if (peer_.is_none() || !link_.request) return {};
+    const Period time{link_.request->invoked, at_};
+    Links reasons = obstacles(run_, host_of(peer_), {node_}, time);
+    if (const Outage* const outage = last_outage(peer_, at_);
+        outage != nullptr && outage->until > time.from)
+      reasons.push_back(outage_link(run_, *outage, at_));
+    return reaches_fault(reasons) ? tree({.kind = Kind::hint_delayed}, reasons) : Links{};
+  }
+
+  [[nodiscard]] Links removals() const {
+    Links out;
+    for (const Address host : link_.hosts) append(out, removal(run_, node_of(host), at_));
+    return out;
+  }
+
+  // The link itself says that the node was removed, so only the reasons are news.
+  [[nodiscard]] Links reasons_for_removal() {
+    Links out = removal(run_, node_, at_);
+    if (out.empty()) return {};
+    if (out.front().kind == Kind::evicted)
+      link_.settings = {{.path = "membership.remove-after", .alternatives = {"never"}}};
+    for (const std::string& step : out.front().steps) run_.blame(link_, step);
+    out.erase(out.begin());
+    for (CauseLink& each : out) --each.depth;
+    return introduced({.kind = Kind::before_removal}, out);
+  }
+
+  // Returns the last join of a new owner, or removal of a former one, before a change of the map.
+  [[nodiscard]] Links change_of_members() {
+    const CausalLog& log = *run_.log;
+    const auto owned = [&](NodeId node, MonotonicTime at) {
+      return !link_.partition || owned_at(log, node, *link_.partition, at);
+    };
+    MonotonicTime latest{};
+    Links out;
+    for (const auto& [id, node] : log.world().nodes()) {
+      if (link_.kind == Kind::not_owner && id != node_) continue;
+      for (const Span& away : log.node(id).outside) {
+        const MonotonicTime back = away.until.value_or(kForever);
+        const bool has_come = back > MonotonicTime(1s) && back <= at_ && link_.partition &&
+                              (owned(id, at_) || link_.kind == Kind::first_copy);
+        if (has_come && back > latest) {
+          latest = back;
+          out = tree({.kind = Kind::joined, .hosts = {host_of(id)}, .at = back},
+                     removal(run_, id, back));
+        } else if (away.from <= at_ && away.from > latest && owned(id, away.from - 1ns)) {
+          latest = away.from;
+          out = removal(run_, id, away.from);
+        }
+      }
+    }
+    if (out.empty() && link_.kind != Kind::not_owner) out = last_order();
+    const bool is_move = link_.kind == Kind::gained || link_.kind == Kind::stranded;
+    if (is_move && run_.record.replicate.empty() &&
+        run_.schedule.node.partitioning.rebalance != Rebalance::staged)
+      link_.settings = {{.path = "cluster.rebalance", .alternatives = {"staged"}}};
+    return out;
+  }
+
+  // A member hands over its partitions before it leaves, and a join can move those of others.
+  [[nodiscard]] Links last_order() const {
+    Links out;
+    for (const FaultRecord& each : run_.record.faults) {
+      const FaultTraits& traits = Faults::find(each.fault)->traits;
+      if (each.at > at_ || !(traits.adds_member || traits.removes_member)) continue;
+      out = tree({.kind = Kind::after_order,
+                  .hosts = hosts_of(each.nodes),
+                  .at = each.at,
+                  .quote = each.what});
+      run_.blame(out.front(), each.label);
+    }
+    return out;
+  }
+
+  [[nodiscard]] Links reason_for_copy() {
+    const PartitionId partition = link_.partition.value_or(PartitionId());
+    Links out = gained(*run_.log, node_, partition, at_);
+    const Outage* const outage = last_outage(node_, at_);
+    if (outage != nullptr &&
+        (out.empty() || outage->has_new_disk || outage->until > out.front().at)) {
+      CauseLink loss{.kind = Kind::new_disk, .hosts = link_.hosts, .at = outage->until};
+      run_.blame(loss, outage->ended_by);
+      return tree(outage->has_new_disk ? loss : outage_link(run_, *outage, at_));
+    }
+    if (!out.empty() || owned_at(*run_.log, node_, partition, at_)) return out;
+    // A staged move makes the node an owner only after its first copy.
+    CauseLink move{
+        .kind = Kind::first_copy, .hosts = link_.hosts, .at = at_, .partition = partition};
+    return OriginSearch(run_, all_, move).change_of_members();
+  }
+
+  [[nodiscard]] Links reason_for_repair() const {
+    const Noted* last = nullptr;
+    for_each_fact<fact::RepairStarted>(run_, at_, [&](const Noted& noted, const auto& /*fact*/) {
+      if (noted.node == node_) last = &noted;
+    });
+    if (last == nullptr) return {};
+    CauseLink copy{.kind = Kind::repair_traffic,
+                   .hosts = link_.hosts,
+                   .at = last->at,
+                   .partition = std::get<fact::RepairStarted>(last->fact).partition};
+    const Links reasons = OriginSearch(run_, all_, copy).reason_for_copy();
+    return tree(copy, reasons);
+  }
+
+  [[nodiscard]] Links return_of_removed() {
+    Links out = reasons_for_removal();
+    Period unaware{at_, link_.request.value_or(CitedRequest{}).invoked};
+    const Outage* const outage = last_outage(node_, unaware.until);
+    if (outage != nullptr && outage->until > at_ && !outage->has_new_disk) {
+      out.push_back({.kind = Kind::old_disk,
+                     .hosts = link_.hosts,
+                     .at = outage->until,
+                     .name = outage->ended_by == outage->step ? "" : outage->ended_by});
+      unaware.from = outage->until;
+    }
+    const Links reasons =
+        obstacles(run_, host_of(leader_at(run_, unaware.until)), {node_}, unaware, Traffic::health);
+    if (!reasons.empty())
+      append(out, tree({.kind = Kind::uninformed, .hosts = link_.hosts}, reasons));
+    return out;
+  }
+
+  [[nodiscard]] Links first_try() const {
+    const RequestId id = link_.request.value_or(CitedRequest{}).id;
+    const Period time{at_,
+                      std::min(link_.until.value_or(at_), at_ + run_.schedule.client.try_timeout)};
+    const bool was_answered = std::ranges::any_of(run_.provenance->messages, [&](const auto& each) {
+      return each.request == id && each.is_success && each.from == host_of(peer_) &&
+             each.sent < time.until;
+    });
+    const Links reasons = was_answered
+                              ? obstacles(run_, client_address(id.client), {peer_}, time)
+                              : obstacles(run_, host_of(peer_), run_.log->write(id).owners, time);
+    return reasons.empty() ? reasons : tree({.kind = Kind::try_timed_out}, reasons);
+  }
+
+  [[nodiscard]] bool is_known(const std::string& step) const {
+    return std::ranges::any_of(
+        all_, [&step](const CauseLink& each) { return std::ranges::count(each.steps, step) != 0; });
+  }
+
+  [[nodiscard]] Links failover() const {
+    Links out = loss_of_role(run_, link_.partition, {node_, peer_, at_});
+    if (out.size() == 1 && !out.front().steps.empty() && is_known(out.front().steps.front()))
+      out.clear();
+    out = introduced({.kind = Kind::lost_role, .hosts = link_.peers}, out);
+    if (link_.kind != Kind::deposed_reader) append(out, unsafe_election(run_, link_));
+    const CitedSetting fence = replication_setting(run_.schedule.node, "fence", {"true"});
+    if (link_.kind != Kind::lossy_failover && fence.value == "false")
+      out.push_back({.kind = Kind::unfenced, .settings = {fence}});
+    return out;
+  }
+
+  const Case& run_;
+  const Links& all_;
+  CauseLink& link_;
+  NodeId node_ = first_node(link_.hosts);
+  NodeId peer_ = first_node(link_.peers);
+  MonotonicTime at_ = link_.at.value_or(MonotonicTime{});
+};
+
+Links traced(const Case& run, Links links, int levels) {
+  for (CauseLink& each : links) OriginSearch(run, links, each).blame_steps();
+  if (run.provenance == nullptr || levels == 0) return links;
+  // From the end, so that insertions do not move the links that are still to come.
+  for (auto i = std::ssize(links); i-- > 0;) {
+    const auto link = links.begin() + i;
+    Links origins = traced(run, OriginSearch(run, links, *link).earlier_events(), levels - 1);
+    for (CauseLink& each : origins) each.depth += link->depth + 1;
+    // The obstacle of a message comes before the repairs that might have made up for it.
+    const bool is_clause =
+        std::ranges::count(origins, link->depth + 1, &CauseLink::depth) == std::ssize(origins);
+    const auto place = link->kind == Kind::not_replicated && is_clause
+                           ? link + 1
+                           : std::find_if(link + 1, links.end(), [&link](const CauseLink& each) {
+                               return each.depth <= link->depth;
+                             });
+    links.insert(place, origins.begin(), origins.end());
+  }
+  return links;
+}
+
+}  // namespace
+
+Links with_origins(const Case& run, const Links& links) {
+  return traced(run, links, kOriginLevelsMax);
+}
+
+}  // namespace rejoin::sim::why

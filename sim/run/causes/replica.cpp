@@ -1,0 +1,418 @@
+#include "sim/run/causes/replica.hpp"
+
+#include <algorithm>
+
+namespace rejoin::sim::why {
+
+namespace {
+
+// Whether the repair that began with `start` could not see the key, because the node lacked it.
+bool skips_unknown_key(const CausalLog& log, const Noted& start, const Operation& write) {
+  const auto& all = log.options().sync.mechanisms;
+  const auto own = std::ranges::find(all, std::get<fact::RepairStarted>(start.fact).mechanism,
+                                     &SyncOptions::Mechanism::name);
+  const KeyHistory* const history = log.world().history_of(write.key);
+  const bool was_preloaded = history != nullptr && history->writes.front().id.client.is_none() &&
+                             log.node(start.node).wipes.empty();
+  return !was_preloaded && !Replica(log, write, start.node, {start.at, start.event}).has_record() &&
+         own != all.end() && own->params.has("direction") &&
+         own->params.get<std::string>("direction") == "local-keys";
+}
+
+}  // namespace
+
+bool outlasts(const Span& down, const Operation& write) {
+  return down.from <= write.invoked && down.until && write.returned &&
+         *down.until - *write.returned >= 10s;
+}
+
+Replica::Replica(const CausalLog& log, const Operation& write, NodeId node, Instant now)
+    : log_(log), write_(write), node_(node), now_(now) {
+  const auto all = log.copies(write.key).find(node);
+  if (all == log.copies(write.key).end()) return;
+  const auto& its = all->second;
+  const auto after = std::ranges::upper_bound(its, now.event, {},
+                                              [](const Copy& copy) { return copy.cause.event; });
+  copies_ = {std::ranges::lower_bound(its.begin(), after, write.invoked, {},
+                                      [](const Copy& copy) { return copy.cause.at; }),
+             after};
+  has_record_ = after != its.begin() && !(after - 1)->writes.empty() && !(after - 1)->erased;
+}
+
+Links Replica::lack(bool with_repairs) const {
+  const Noted* const end = ever_had() ? &copies_[last_holding() + 1].cause : nullptr;
+  const Noted* const rejected = last_fact([this](const Noted& noted) {
+    return noted.node == node_ && !noted.is_twin && is_any<fact::RecordWritten>(noted.fact);
+  });
+  if (rejected != nullptr && (end == nullptr || rejected->event > end->event)) {
+    const auto& written = std::get<fact::RecordWritten>(rejected->fact);
+    const RequestId kept = written.replaced.value_or(RequestId{});
+    const bool by_repair = written.cause == fact::WriteCause::repair;
+    return tree(
+        link(by_repair ? Kind::received_by_repair : Kind::received, rejected->at),
+        tree(link(Kind::kept_other, rejected->at, kept), preference(log_, write_, kept, false)));
+  }
+  if (end != nullptr && is_any<fact::RecordWritten>(end->fact))
+    return tree(arrival(), overwritten(*end), stale_source(*end));
+  Loss loss = end == nullptr ? never_stored() : Loss{tree(arrival(), destroyed(*end)), end->at};
+  if (with_repairs && loss.repairable_since)
+    append_below(loss.links, unrepaired(*loss.repairable_since));
+  if (loss.links.front().kind == Kind::not_owner_then)
+    append_below(loss.links, gained(log_, node_, partition_, now_.at));
+  return loss.links;
+}
+
+CauseLink Replica::link(Kind kind, std::optional<MonotonicTime> at) const {
+  return {.kind = kind,
+          .hosts = {host_of(node_)},
+          .at = at,
+          .partition = partition_,
+          .request = cited(write_)};
+}
+
+CauseLink Replica::link(Kind kind, MonotonicTime at, RequestId other) const {
+  CauseLink out = link(kind, at);
+  const Operation* const write = log_.world().find_write(other);
+  out.request = write == nullptr ? std::nullopt : std::optional(cited(*write));
+  return out;
+}
+
+CauseLink Replica::during(Kind kind, const Span& time) const {
+  CauseLink out = link(kind, time.from);
+  out.until = time.until;
+  return out;
+}
+
+// An external system does not say which delete removed a key.
+bool Replica::covers(const Copy& copy) const {
+  return std::ranges::any_of(copy.writes, [&](RequestId id) {
+    // In a counter or a set, another client's update replaces nothing.
+    if (write_.kind > OperationKind::remove && id.client != write_.id.client) return false;
+    return id == write_.id || log_.world().older(write_.id, id) ||
+           (id.is_none() && copy.erased && write_.kind == OperationKind::remove);
+  });
+}
+
+// Returns an index into copies_, or its size if the node never had the write.
+std::size_t Replica::last_holding() const {
+  for (std::size_t i = copies_.size(); i-- > 0;) {
+    if (covers(copies_[i])) return i;
+  }
+  return copies_.size();
+}
+
+const Noted* Replica::last_fact(const std::function<bool(const Noted&)>& is) const {
+  const Noted* out = nullptr;
+  for (const Noted& noted : log_.write(write_.id).facts) {
+    if (noted.event <= now_.event && is(noted)) out = &noted;
+  }
+  return out;
+}
+
+// Returns the last span that began by `begun` and lasted until `lasted`, as far as it is known now.
+std::optional<Span> Replica::span(const std::vector<Span>& spans, MonotonicTime begun,
+                                  MonotonicTime lasted) const {
+  std::optional<Span> out;
+  for (const Span& each : spans) {
+    if (each.from > std::min(begun, now_.at)) break;
+    const MonotonicTime until = each.until.value_or(kForever);
+    if (until > now_.at) {
+      out = Span{.from = each.from, .until = {}};
+    } else if (until >= lasted && until != each.from) {
+      out = each;
+    }
+  }
+  return out;
+}
+
+std::optional<Span> Replica::during_write(const std::vector<Span>& spans) const {
+  return span(spans, write_.invoked, write_.returned.value_or(write_.invoked));
+}
+
+// ---- The node had the write ----
+
+// Returns the last time that the write, or a newer one, came in a message.
+CauseLink Replica::arrival() const {
+  for (std::size_t i = last_holding() + 1; i-- > 0;) {
+    const Copy& copy = copies_[i];
+    const auto* const written = std::get_if<fact::RecordWritten>(&copy.cause.fact);
+    if (written == nullptr || written->cause == fact::WriteCause::collection || !covers(copy))
+      continue;
+    Kind kind = written->erased ? Kind::applied : Kind::stored;
+    if (written->cause == fact::WriteCause::repair) kind = Kind::got_by_repair;
+    if (is_opaque_) kind = Kind::had;
+    const bool is_it = written->origin.is_none() || std::ranges::count(copy.writes, write_.id) != 0;
+    return is_it ? link(kind, copy.cause.at) : link(kind, copy.cause.at, written->origin);
+  }
+  return link(Kind::had);
+}
+
+CauseLink Replica::tombstone_fate() const {
+  CauseLink out = link(Kind::no_tombstone);
+  for (std::size_t i = last_holding() + 1; i-- > 0;) {
+    const Noted& cause = copies_[i].cause;
+    if (is_any<fact::PartitionDropped>(cause.fact)) return link(Kind::tombstone_dropped, cause.at);
+    const auto* const written = std::get_if<fact::RecordWritten>(&cause.fact);
+    if (written == nullptr || !written->erased) continue;
+    if (written->cause == fact::WriteCause::collection)
+      out = link(Kind::tombstone_collected, cause.at);
+    break;
+  }
+  out.settings = {{.path = "tombstones.rule", .alternatives = {"keep"}}};
+  return out;
+}
+
+Links Replica::forgotten_delete() const {
+  CauseLink applied = link(Kind::applied);
+  applied.request = arrival().request;
+  return tree(applied, tree(tombstone_fate()));
+}
+
+Links Replica::overwritten(const Noted& end) const {
+  const auto& written = std::get<fact::RecordWritten>(end.fact);
+  const bool by_repair = written.cause == fact::WriteCause::repair;
+  if (is_opaque_ && written.erased) return tree(link(Kind::key_removed, end.at));
+  if (written.cause == fact::WriteCause::collection) return tree(link(Kind::collected, end.at));
+  CauseLink change = link(Kind::stored_other, end.at, written.origin);
+  const Links rule = preference(log_, write_, written.origin, false);
+  if (is_opaque_) return tree(change, rule);
+  if (by_repair && has_leader_) return tree(link(Kind::reverted, end.at, written.origin));
+  if (by_repair && log_.options().store.versions != VersionScheme::none &&
+      log_.mechanism_at(node_, partition_, end.event) == "hook-copy") {
+    change.kind = Kind::copied_over;
+    change.name = "hook-copy";
+    change.settings = {sync_setting(log_.options())};
+    return tree(change);
+  }
+  if (by_repair) change.peers = hint_source(log_, written.origin, node_, end.at);
+  if (copies_[last_holding()].erased) {
+    change.kind = by_repair ? Kind::accepted_old_repair : Kind::accepted_old_write;
+    return {tombstone_fate(), change};
+  }
+  change.kind = by_repair ? Kind::replaced_by_repair : Kind::replaced_by_write;
+  return tree(change, rule);
+}
+
+// A repair has brought an older value. This explains why another node still had that.
+Links Replica::stale_source(const Noted& end) const {
+  const auto& written = std::get<fact::RecordWritten>(end.fact);
+  const Operation* const older = log_.world().find_write(written.origin);
+  if (older == nullptr || has_leader_ || written.cause != fact::WriteCause::repair ||
+      !hint_source(log_, older->id, node_, end.at).empty())
+    return {};
+  const Instant then{end.at, end.event};
+  for (const auto& [id, copies] : log_.copies(write_.key)) {
+    const Replica other(log_, write_, id, then);
+    if (other.ever_had() || !Replica(log_, *older, id, then).has() ||
+        span_at(log_.node(id).down, end.at))
+      continue;
+    return tree(other.link(Kind::still_held), other.lack(/*with_repairs=*/false));
+  }
+  return {};
+}
+
+Links Replica::destroyed(const Noted& end) const {
+  if (is_any<fact::RecordRemoved>(end.fact)) return tree(link(Kind::undone, end.at));
+  if (is_any<fact::PartitionDropped>(end.fact)) return tree(link(Kind::partition_dropped, end.at));
+  if (is_any<fact::StoreRecovered>(end.fact))
+    return tree(link(is_opaque_ ? Kind::missing_after_restart : Kind::missing_on_disk, end.at));
+  // Unsynced data may survive a crash, but not a new disk at the restart.
+  const CausalLog::Node& node = log_.node(node_);
+  const auto down = span(node.down, end.at, end.at);
+  const MonotonicTime back = down ? down->until.value_or(now_.at) : end.at;
+  if (std::ranges::count(node.restores, back, &Instant::at) != 0)
+    return tree(link(Kind::restored, back));
+  if (is_any<fact::DiskWiped>(end.fact) ||
+      std::ranges::count(node.wipes, back, &Instant::at) != 0) {
+    CauseLink wipe = link(Kind::wiped, back);
+    if (!is_opaque_ && !has_leader_) wipe.settings = {sync_setting(log_.options())};
+    return tree(wipe);
+  }
+  CauseLink crash =
+      link(is_any<fact::ProcessHalted>(end.fact) ? Kind::unsynced_at_halt : Kind::unsynced_at_crash,
+           end.at);
+  if (const Duration period = log_.options().store.fsync; period != 0ns)
+    crash.settings = {{"store.fsync", rejoin::to_text(period), {"always"}}};
+  return tree(crash, of_late_sync(log_, end, write_.id));
+}
+
+// ---- The write never reached the node ----
+
+Replica::Loss Replica::never_stored() const {
+  const std::vector<Span>& outages = log_.node(node_).down;
+  const MonotonicTime done = std::min(now_.at, write_.returned.value_or(write_.invoked));
+  std::optional<Span> down = during_write(outages);
+  if (is_opaque_ && down) return {tree(during(Kind::down_without_write, *down)), done};
+  if (is_opaque_) return {tree(link(Kind::not_stored, done))};
+  if (Links logged = only_in_log(log_, write_, node_, now_); !logged.empty()) return {logged};
+  const Transfer* sent = nullptr;
+  bool arrived = false;
+  for (const Transfer& each : log_.write(write_.id).transfers) {
+    if (each.to != node_ || each.sent.event > now_.event || arrived) continue;
+    sent = &each;
+    arrived = each.ended.event <= now_.event &&
+              (each.fate == Transfer::Fate::arrived || each.fate == Transfer::Fate::declined);
+  }
+  if (sent != nullptr && !arrived && !(down && outlasts(*down, write_)) &&
+      (sent->fate == Transfer::Fate::under_way || sent->ended.event > now_.event))
+    return {sending(*sent, Kind::in_flight)};
+  if (down && !arrived) return {tree(during(Kind::down_during_write, *down)), done};
+  if (sent == nullptr) return never_sent(done);
+  down = span(outages, sent->ended.at, sent->sent.at);
+  if (down && fate_of(*sent) == Kind::receiver_gone)
+    return {tree(during(Kind::down_during_write, *down)), sent->ended.at};
+  return {sending(*sent, fate_of(*sent)), sent->ended.at};
+}
+
+Replica::Loss Replica::never_sent(MonotonicTime done) const {
+  if (const std::optional<Span> outside = during_write(log_.node(node_).outside)) {
+    CauseLink out = during(Kind::not_member, *outside);
+    if (out.at == MonotonicTime{}) out.at.reset();
+    return {tree(out), outside->until ? std::optional(done) : std::nullopt};
+  }
+  const CausalLog::Write& write = log_.write(write_.id);
+  if (!write.owners.empty() && std::ranges::count(write.owners, node_) == 0) {
+    if (write.transfers.empty() ||
+        !owned_at(log_, node_, partition_, write.transfers.back().sent.at))
+      return {tree(link(Kind::not_owner_then, done)), done};
+    CauseLink out = link(Kind::not_in_old_map, done);
+    out.peers = {host_of(write.transfers.back().from)};
+    return {tree(out), done};
+  }
+  if (!has_leader_) return {tree(link(Kind::not_sent, done), tree({.kind = Kind::unknown})), done};
+  if (Links stop = stopped_follower(log_, write_, node_, now_); !stop.empty()) return {stop};
+  CauseLink out = during(Kind::not_replicated, {done, now_.at});
+  if (!write_.served_by.is_none()) out.peers = {host_of(write_.served_by)};
+  return {tree(out), done};
+}
+
+Links Replica::sending(const Transfer& sent, Kind fate) const {
+  CauseLink message = link(Kind::sent, sent.sent.at);
+  CauseLink outcome =
+      fate == Kind::in_flight ? during(fate, {sent.sent.at, now_.at}) : link(fate, sent.ended.at);
+  message.peers = outcome.peers = {host_of(sent.from)};
+  return tree(message, tree(outcome));
+}
+
+Kind Replica::fate_of(const Transfer& sent) const {
+  if (sent.fate == Transfer::Fate::declined) return Kind::maps_differed;
+  if (sent.fate == Transfer::Fate::arrived) {
+    const CausalLog::Node& node = log_.node(node_);
+    if (last_fact([this](const Noted& each) { return each.is_twin && each.node == node_; }) !=
+        nullptr)
+      return Kind::twin_received;
+    if (span(node.down, sent.ended.at, sent.ended.at)) return Kind::down_on_arrival;
+    if (span(node.starting, sent.ended.at, sent.ended.at)) return Kind::starting_on_arrival;
+    return Kind::ignored_on_arrival;
+  }
+  if (!sent.reason) return Kind::message_corrupted;
+  switch (*sent.reason) {
+    case DropReason::loss:
+      return Kind::message_lost;
+    case DropReason::partition:
+      return Kind::message_cut;
+    case DropReason::host_down:
+      return Kind::receiver_gone;
+    case DropReason::too_large:
+      return Kind::message_too_large;
+    case DropReason::queue_full:
+      return Kind::message_overflow;
+    case DropReason::reset:
+      return Kind::connection_reset;
+  }
+  return Kind::message_lost;
+}
+
+// ---- Nothing brought the write later ----
+
+Links Replica::unrepaired(MonotonicTime since) const {
+  if (is_opaque_) return tree(link(Kind::not_stored_since));
+  CauseLink nothing = link(Kind::not_repaired);
+  if (!has_leader_) nothing.settings = {sync_setting(log_.options())};
+  const std::vector<Span>& outside = log_.node(node_).outside;
+  if (const std::optional<Span> out = span(outside, now_.at, kForever)) {
+    if (out->from == MonotonicTime{}) return {link(Kind::not_joined), nothing};
+    return tree(link(Kind::not_rejoined, out->from));
+  }
+  if (Links repair = last_repair(since); !repair.empty()) return repair;
+  const Noted* const hint = last_fact([this](const Noted& noted) {
+    const auto* const kept = std::get_if<fact::HintStored>(&noted.fact);
+    const auto* const ended = std::get_if<fact::HintEnded>(&noted.fact);
+    return (kept != nullptr && kept->owner == node_) || (ended != nullptr && ended->owner == node_);
+  });
+  if (hint != nullptr &&
+      (is_any<fact::HintStored>(hint->fact) || (hint->at >= since && !ever_had())))
+    return fate_of_hint(log_, *hint, node_, now_);
+  if (hint == nullptr && !ever_had() && log_.keeps_hints() && during_write(outside) &&
+      during_write(log_.node(node_).down))
+    return {link(Kind::no_hint), nothing};
+  return tree(nothing);
+}
+
+Links Replica::last_repair(MonotonicTime since) const {
+  const auto repairs = log_.node(node_).repairs.find(partition_);
+  if (repairs == log_.node(node_).repairs.end()) return {};
+  const Noted* start = nullptr;
+  const Noted* end = nullptr;
+  for (const Noted& noted : repairs->second) {
+    if (noted.event > now_.event) break;
+    if (is_any<fact::RepairStarted>(noted.fact)) {
+      start = &noted;
+      end = nullptr;
+    } else if (end == nullptr) {
+      end = &noted;
+    }
+  }
+  const auto* const failed = end == nullptr ? nullptr : std::get_if<fact::RepairFailed>(&end->fact);
+  if (failed != nullptr && has_leader_) {
+    CauseLink stop = link(Kind::stopped_following, end->at);
+    stop.quote = failed->reason;
+    if (failed->code == fact::RepairFailed::Code::diverged)
+      stop.settings = {replication_setting(log_.options(), "diverged", {"truncate"})};
+    return tree(stop);
+  }
+  if (start == nullptr || (end != nullptr && end->at < since)) return {};
+  CauseLink repair =
+      end == nullptr ? link(Kind::repair_running, start->at) : link(Kind::repair_missed, end->at);
+  // A follower may have had several leaders since it fell behind.
+  if (!has_leader_) repair.peers = hosts_of(std::get<fact::RepairStarted>(start->fact).sources);
+  if (end == nullptr) {
+    repair.until = now_.at;
+    if (log_.options().sync.gate == GateMode::open)
+      repair.settings = {{"read-fence", "open", {"fence"}}};
+    const Links copies = full_copies_for(log_, node_, partition_, {start->at, now_.at});
+    return tree(repair, copies.empty() ? awaited_snapshot(log_, *start, now_) : copies);
+  }
+  if (!has_leader_) repair.settings = {sync_setting(log_.options())};
+  if (failed != nullptr) {
+    repair.kind = Kind::repair_failed;
+    repair.quote = failed->reason;
+    return tree(repair);
+  }
+  if (repair.peers.empty() || write_.id.client.is_none()) return tree(repair);
+  return tree(repair, omission(*start, std::get<fact::RepairCompleted>(end->fact)));
+}
+
+// Explains why a completed repair did not bring the write.
+Links Replica::omission(const Noted& start, const fact::RepairCompleted& end) const {
+  const auto& repair = std::get<fact::RepairStarted>(start.fact);
+  Links out = tree({.kind = Kind::no_source_had_it});
+  for (const NodeId id : repair.sources) {
+    const Replica source(log_, write_, id, {start.at, start.event});
+    if (!source.has()) continue;
+    if (!source.has_record()) {
+      out = source.forgotten_delete();
+      continue;
+    }
+    CauseLink reason = source.link(Kind::exchange_incomplete);
+    reason.name = repair.mechanism;
+    if (std::ranges::count(end.pulled_from, id) != 0) return tree(reason);
+    reason.kind =
+        skips_unknown_key(log_, start, write_) ? Kind::only_local_keys : Kind::source_not_used;
+    reason.peers = {host_of(node_)};
+    out = tree(reason);
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim::why

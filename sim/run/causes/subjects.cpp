@@ -1,0 +1,112 @@
+#include "sim/run/causes/subjects.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "model/unmet.hpp"
+#include "sim/invariants/cited.hpp"
+#include "sim/invariants/codes.hpp"
+#include "sim/run/causes/analyses.hpp"
+
+namespace rejoin::sim::why {
+
+namespace {
+
+std::vector<const Operation*> operations_where(const RunRecord& record, const auto& is) {
+  std::vector<const Operation*> out;
+  for (const Operation& each : record.history) {
+    if (is(each)) out.push_back(&each);
+  }
+  return out;
+}
+
+// Returns the operations above the limit. If the limit is on a statistic of
+// a measurement, only the slowest is certain to exceed it.
+std::vector<const Operation*> slow_operations(const Case& run, const std::string& metric) {
+  const auto latency = [](const Operation* each) {
+    return each->returned.value_or(each->invoked) - each->invoked;
+  };
+  const bool is_of_kind = metric.starts_with("read_") || metric.starts_with("write_");
+  auto out = operations_where(run.record, [&](const Operation& each) {
+    if (is_unserved(each)) return false;
+    if (is_of_kind)
+      return metric.starts_with("read_") ? each.kind == OperationKind::read
+                                         : changes_key(each.kind);
+    return metric == "latency of " + each.label || metric.starts_with("repair_");
+  });
+  std::ranges::stable_sort(out, std::greater(), latency);
+  const auto bound = run.schedule.expect.metrics.find(metric);
+  const auto limit = bound == run.schedule.expect.metrics.end()
+                         ? std::nullopt
+                         : std::max(bound->second.at_most, bound->second.equals);
+  if (!limit && !out.empty()) out.resize(1);
+  std::erase_if(out, [&](const Operation* each) { return latency(each).count() <= limit; });
+  // The slowest is often an outlier, whereas the one at the percentile has decided the result.
+  if (const auto value = run.record.metrics.find(metric); value != run.record.metrics.end()) {
+    std::ranges::stable_sort(out, {}, [&](const Operation* each) {
+      return std::chrono::abs(latency(each) - Duration(value->second.value_or(0)));
+    });
+  }
+  return out;
+}
+
+}  // namespace
+
+const Operation* operation_in(const Subjects& subjects, const Violation* violation,
+                              const std::string& field) {
+  if (violation == nullptr || !violation->fields.contains(field)) return nullptr;
+  const auto found = std::ranges::find_if(subjects.operations, [&](const Operation* each) {
+    return to_name(each->id) == violation->fields.at(field);
+  });
+  return found == subjects.operations.end() ? nullptr : *found;
+}
+
+Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
+                     const Violation* violation) {
+  Subjects out{.name = failure.name};
+  std::vector<const Operation*>& all = out.operations;
+  if (violation != nullptr) {
+    const std::vector<RequestId> listed = cited_requests(*violation);
+    const std::set<RequestId> ids(listed.begin(), listed.end());
+    all = operations_where(run.record,
+                           [&ids](const Operation& each) { return ids.contains(each.id); });
+    std::ranges::reverse(all);
+    for (const char* field : {"read", "request", "write", "missed"}) {
+      const Operation* const main = operation_in(out, violation, field);
+      std::ranges::stable_partition(all, [main](const Operation* each) { return each == main; });
+    }
+  } else {
+    out.missed = run.record.diagnosis_of(failure.says);
+    out.name = out.missed.field(out.missed.code == "measurement" ? "excess" : kFieldCause);
+    if (out.missed.code == unmet::kNeverFired.code) out.name.clear();
+  }
+  const std::string& name = out.name;
+  if (out.missed.code == unmet::kStepResult.code) {
+    const auto step = std::ranges::find(run.schedule.timeline, name, &Step::label);
+    const auto expected = std::get<action::Operate>(step->action).expect;
+    all = operations_where(run.record, [&](const Operation& each) {
+      return each.label == name && each.result != expected;
+    });
+    out.is_of_step = true;
+    out.is_about_time = !all.empty() && is_unserved(*all.front());
+  } else if (violation == nullptr && name.find("latency") != std::string::npos) {
+    all = slow_operations(run, name);
+    out.is_about_time = out.is_latency = true;
+  } else if (name.starts_with("unavailable") || name.find("operations") != std::string::npos ||
+             name == "acknowledged_writes") {
+    const auto failed = operations_where(run.record, [&](const Operation& each) {
+      return each.invoked <= failure.at && is_unserved(each);
+    });
+    all.insert(all.end(), failed.begin(), failed.end());
+    out.is_about_time = true;
+  } else if (run.log != nullptr && (name == "stale_reads" || name == "missing_reads")) {
+    all = operations_where(run.record, [&run](const Operation& each) {
+      return run.log->read(each.id).missed != RequestId{};
+    });
+  } else {
+    out.is_about_time = name.ends_with("-serves") || name == "last-reads-answered";
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim::why
