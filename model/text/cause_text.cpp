@@ -337,6 +337,10 @@ std::string reruns_text(const FailureCause& cause) {
   Labels others;
   for (const std::string& step : sets.front())
     (is_linked(cause, step) ? linked : others).push_back(step);
+  if (linked.empty() &&
+      std::ranges::count(cause.links, LinkState::not_needed, &CauseLink::state) != 0)
+    return "in reruns, the same check fails with only " + unlinked_text(cause, others) +
+           ", though possibly in another way";
   if (linked.empty()) return confirm + unlinked_text(cause, others);
   return confirm + steps_text(linked) +
          (others.empty() ? "" : ". They also need " + unlinked_text(cause, others));

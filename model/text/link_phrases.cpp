@@ -41,7 +41,7 @@ constexpr LinkPhrase kAll[] = {
 
     // A replica never got the write.
     {Kind::down_during_write, "down-during-write",
-     "{hosts} {was/were} {down}, so the {noun} never reached {it/them}{step}"},
+     "{hosts} {was/were} {down}, so the {noun} never reached {it/them}"},
     {Kind::down_without_write, "down-without-write",
      "{hosts} {was/were} {down}{step}, during the {noun}"},
     {Kind::not_stored, "not-stored", "{hosts} {has/have} not stored {write}"},
@@ -269,7 +269,7 @@ constexpr LinkPhrase kAll[] = {
     {Kind::before_removal, "before-removal", ". Before its removal", ", "},
     {Kind::evicted, "evicted", ". {peers} removed {hosts} at {at}", ", after "},
     {Kind::evicted_repeatedly, "evicted-repeatedly",
-     ". By then {hosts} had been evicted {count} times, about every {duration}"},
+     ". By then {hosts} had been removed {count} times, on average every {duration}"},
     {Kind::suspected, "suspected", ". {hosts} had suspected {peers} at {at}"},
     {Kind::declared_down, "declared-down",
      ". {hosts} had declared {peers} down at {at}[, after {count} failed {check%checks}]"},
@@ -365,8 +365,8 @@ constexpr LinkPhrase kAll[] = {
     {Kind::undelivered_message, "undelivered-message",
      "a message from {hosts} to {peers} at {at} had not arrived"},
     {Kind::behind_repair, "behind-repair", ", behind {size} of repair data"},
-    {Kind::repair_traffic, "repair-traffic", ". {hosts} had begun to copy {partition} at {at}",
-     ", after "},
+    {Kind::repair_traffic, "repair-traffic",
+     ". Some of that was for {hosts}, whose latest repair had begun at {at}", ", after "},
 
     // The timeline gives the circumstances.
     {Kind::answered, "answered", ". {hosts} answered the read at {at}", ". Before that, "},

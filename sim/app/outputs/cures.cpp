@@ -1,7 +1,9 @@
 #include "sim/app/outputs/cures.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "model/text/listing.hpp"
@@ -34,11 +36,22 @@ struct Change {
   std::vector<sim::Override> settings{};
 };
 
+bool is_copy_of_builtin(const std::string& file, std::string_view name) {
+  const auto builtin = std::ranges::find(sim::builtin_files(), name, &sim::BuiltinFile::name);
+  if (sim::is_builtin(file)) return file == sim::full_name(*builtin);
+  std::ostringstream text;
+  text << std::ifstream(file).rdbuf();
+  return text.str() == builtin->text;
+}
+
 // The first example has to answer at once. It is compiled in and deterministic, so the tests try
 // its cure in advance. Any flag that changes the run makes it an ordinary scenario.
 bool is_first_example(const Selection& selection, const RunRecord& record) {
-  return record.file == "builtin:seed/t0-t5.yaml" && selection.expectations && !selection.seed &&
-         overrides_of(selection).empty();
+  if (record.scenario != "t0-t5" || !selection.expectations || selection.seed ||
+      !overrides_of(selection).empty())
+    return false;
+  return is_copy_of_builtin(record.file, "seed/t0-t5.yaml") &&
+         is_copy_of_builtin(sim::file_beside(record.file, "../base.yaml"), "base.yaml");
 }
 
 // Returns mechanisms that promise a violated invariant. Those whose conditions hold come first, and
@@ -151,6 +164,12 @@ RunRecord run_again(const Rerun& rerun, std::uint64_t seed) {
   return record;
 }
 
+std::ptrdiff_t unserved(const RunRecord& record) {
+  return std::ranges::count_if(record.history, [](const Operation& each) {
+    return each.result == ResultKind::none || each.result == ResultKind::unavailable;
+  });
+}
+
 // Weaker settings may pass only because they guarantee less.
 bool is_cured(const RunRecord& original, const RunRecord& rerun) {
   return rerun.verdict == Verdict::pass &&
@@ -169,6 +188,7 @@ std::optional<reports::SuggestedCure> find_cure(const Selection& selection,
   if (cures::is_first_example(selection, record))
     return reports::SuggestedCure{cures::Kind::other_repair, "rejoin-sync", " --no-expect"};
   std::optional<reports::SuggestedCure> unfinished;
+  std::optional<reports::SuggestedCure> fallback;
   std::set<std::string> tried;
   std::uint64_t events = 0;
   for (cures::Change& change : cures::candidates(schedule, record)) {
@@ -183,7 +203,11 @@ std::optional<reports::SuggestedCure> find_cure(const Selection& selection,
     rerun->cure.is_untried = !sim::is_cheap_to_replay(schedule, record);
     if (rerun->cure.is_untried) return rerun->cure;
     const RunRecord result = cures::run_again(*rerun, record.seed);
-    if (cures::is_cured(record, result)) return rerun->cure;
+    if (cures::is_cured(record, result)) {
+      if (cures::unserved(result) <= cures::unserved(record)) return rerun->cure;
+      // It gives up availability, so any other cure is better.
+      if (!fallback) fallback = rerun->cure;
+    }
     events += result.events;
     // The next pass may be days away, however short the original run was.
     if (change.kind == cures::Kind::wait_for_pass && result.events >= cures::kEventsPerRerunMax) {
@@ -191,7 +215,7 @@ std::optional<reports::SuggestedCure> find_cure(const Selection& selection,
       unfinished->is_untried = true;
     }
   }
-  return unfinished;
+  return fallback ? fallback : unfinished;
 }
 
 }  // namespace rejoin::app

@@ -129,12 +129,18 @@ class Inquiry {
     // The cause cites only the faults before the symptom, as in `rejoin run`. Later ones may break
     // the same check again.
     const Labels early = symptom_ ? fired_by(*symptom_, suspects, lab_.original()) : suspects;
-    if (early == suspects || fails(early)) early_causes_ = causes_among(early, fails, stops);
+    const bool is_builtin = capabilities_of(schedule_).is_predictable;
+    const FailureCause observed =
+        is_builtin && symptom_ && early.size() > 1 ? lab_.chain({}).cause : FailureCause{};
+    if (early == suspects || fails(early))
+      early_causes_ = causes_behind(observed, early, fails, stops);
     std::vector<Labels> causes = early_causes_;
     for (Labels& each :
          early == suspects ? std::vector<Labels>() : causes_among(suspects, fails, stops)) {
-      if (causes.size() < kCausesMax && std::ranges::count(causes, each) == 0)
-        causes.push_back(std::move(each));
+      if (causes.size() == kCausesMax || std::ranges::count(causes, each) != 0) continue;
+      // `rejoin run` makes no reruns of an external system, with which these would have to agree.
+      if (!is_builtin && except(each, early).empty()) early_causes_.push_back(each);
+      causes.push_back(std::move(each));
     }
     if (lab_.stopped()) return;
     out_.causes = std::move(causes);

@@ -50,6 +50,23 @@ std::vector<Labels> causes_among(const Labels& faults,
   return causes;
 }
 
+std::vector<Labels> causes_behind(const FailureCause& observed, const Labels& faults,
+                                  const std::function<bool(const Labels&)>& fails,
+                                  const std::function<bool()>& stops) {
+  Labels ranked = faults;
+  std::ranges::stable_partition(ranked, [&observed](const std::string& step) {
+    return std::ranges::any_of(observed.links,
+                               [&step](const CauseLink& link) { return has(link.steps, step); });
+  });
+  const auto in_order = [&faults](const Labels& some) {
+    return except(faults, except(faults, some));
+  };
+  std::vector<Labels> out = causes_among(
+      ranked, [&](const Labels& kept) { return fails(in_order(kept)); }, stops);
+  for (Labels& each : out) each = in_order(each);
+  return out;
+}
+
 std::optional<std::uint64_t> last_fall(Passes& passes, std::uint32_t level,
                                        const std::function<std::uint32_t(std::uint64_t)>& measure) {
   const auto last = std::find_if(passes.rbegin(), passes.rend(),

@@ -24,6 +24,12 @@ inline constexpr std::size_t kCausesMax = 4;
                                                const std::function<bool(const Labels&)>& fails,
                                                const std::function<bool()>& stops = {});
 
+// Like causes_among, but it first tries to do without the faults that `observed` does not name.
+// Those may break the same check in another way.
+[[nodiscard]] std::vector<Labels> causes_behind(const FailureCause& observed, const Labels& faults,
+                                                const std::function<bool(const Labels&)>& fails,
+                                                const std::function<bool()>& stops);
+
 // By the last event that is kept: how many weathers pass.
 using Passes = std::map<std::uint64_t, std::uint32_t>;
 // The event at which `passes` last falls to `level` or below, found by bisection after the last

@@ -81,8 +81,13 @@ Summary summary_of(const RunRecord& record) {
   };
   if (record.verdict == Verdict::unbounded) add_at_end("unbounded", record.verdict_says);
   if (record.verdict == Verdict::unknown) add_at_end("UNKNOWN", record.verdict_says);
-  for (const std::string& says : record.unmet)
-    add_at_end(name_of_unmet(record.diagnosis_of(says)), says);
+  for (const std::string& says : record.unmet) {
+    const Diagnosis missed = record.diagnosis_of(says);
+    add_at_end(name_of_unmet(missed), says);
+    const auto metric = record.metrics.find(missed.field("cause"));
+    if (missed.code == unmet::kMetric.code && (metric == record.metrics.end() || !metric->second))
+      out.unjudged.push_back(name_of_unmet(missed));
+  }
   for (const auto& [name, count] : record.judged) {
     if (count == 0 || record.scope.undecided.contains(name)) out.unjudged.push_back(name);
   }
@@ -200,8 +205,11 @@ Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
     return Explanation::Outcome{
         .result = result, .says = std::move(says), .pinned = variant.pinned};
   };
+  // A metric without a value misses its bound too, but that is another failure.
+  const bool is_unmeasured =
+      is_expectation(name) && has(variant.unjudged, name) && !has(original.unjudged, name);
   if (const Explanation::Failure* const again = variant.find(name);
-      again != nullptr &&
+      again != nullptr && !is_unmeasured &&
       (name != unmet::kNeverFired.code || variant.unfired == original.unfired)) {
     // Far from the original, it is probably another violation of the same invariant.
     const bool moved =

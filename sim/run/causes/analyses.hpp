@@ -80,8 +80,10 @@ struct HealthView {
 
 // ---- failovers.cpp ----
 
-// Explains why the partition's last leader was still in office at the end of that time.
-[[nodiscard]] Links no_failover(const Case& run, PartitionId partition, Period time);
+// Explains why the partition's last leader was still in office at the end of that time. If a
+// suspect is given, it has to be that leader.
+[[nodiscard]] Links no_failover(const Case& run, PartitionId partition, Period time,
+                                NodeId suspect = {});
 // Explains why `view.target` stopped leading, and `view.observer` took over at `view.at`.
 [[nodiscard]] Links loss_of_role(const Case& run, std::optional<PartitionId> partition,
                                  const HealthView& view);

@@ -67,7 +67,8 @@ class Diagnoser {
     const std::string& metric = about_.name;
     const auto bound = run_.schedule.expect.metrics.find(metric);
     return bound != run_.schedule.expect.metrics.end() && run_.record.metrics.contains(metric) &&
-           metric != "acknowledged_writes" && metric != "operations_per_s" &&
+           metric != "min_copies" && metric != "acknowledged_writes" &&
+           metric != "operations_per_s" &&
            run_.record.metrics.at(metric) < std::max(bound->second.at_least, bound->second.equals);
   }
 
@@ -288,9 +289,25 @@ class Diagnoser {
     return {};
   }
 
+  // Follows the first outage that the leader had not noticed within the limit.
+  [[nodiscard]] Links of_slow_detection() const {
+    const auto bound = run_.schedule.expect.metrics.find(about_.name);
+    if (bound == run_.schedule.expect.metrics.end()) return {};
+    for (const Outage& each : run_.record.outages) {
+      const MonotonicTime due = each.from + Duration(bound->second.at_most.value_or(0));
+      const Links reasons = nondetection(run_, {leader_at(run_, due), each.node, due});
+      if (each.until < due || reasons.empty()) continue;
+      Links out = tree(outage_link(run_, each, due));
+      append(out, reasons);
+      return out;
+    }
+    return {};
+  }
+
   [[nodiscard]] Links of_member() const {
     if (about_.name == "false_suspicions") return of_false_alarm(fact::Health::suspect);
     if (about_.name == "false_positives") return of_false_alarm(fact::Health::down);
+    if (about_.name.starts_with("detection_")) return of_slow_detection();
     if (has_code("healthy-member-removed")) return removal(run_, violation_->node, symptom_);
     if (about_.missed.code == unmet::kCoreRemoved.code)
       return removal(run_, node_from_name(field("node")), symptom_);

@@ -35,7 +35,7 @@ std::optional<MonotonicTime> out_of_sync_since(const Case& run, NodeId node, Par
 
 }  // namespace
 
-Links no_failover(const Case& run, PartitionId partition, Period time) {
+Links no_failover(const Case& run, PartitionId partition, Period time, NodeId suspect) {
   NodeId leader;
   for (const CausalLog::Promotion& each : run.log->promotions(partition, {kForever, UINT64_MAX})) {
     if (each.when.at > time.until) break;
@@ -46,7 +46,8 @@ Links no_failover(const Case& run, PartitionId partition, Period time) {
     }
     leader = each.node;
   }
-  if (leader.is_none()) return {};
+  // A leader that already had a successor is no reason for a missing failover.
+  if (leader.is_none() || (!suspect.is_none() && leader != suspect)) return {};
   const NodeOptions& options = run.schedule.node;
   const CauseLink link{.kind = Kind::no_failover,
                        .hosts = {host_of(leader)},

@@ -50,6 +50,14 @@ std::vector<const Operation*> slow_operations(const Case& run, const std::string
   return out;
 }
 
+// No failed operation explains that too many have succeeded.
+bool is_excess_of_successes(const Case& run, const std::string& metric) {
+  const auto bound = run.schedule.expect.metrics.find(metric);
+  return (metric == "acknowledged_writes" || metric.starts_with("operations")) &&
+         bound != run.schedule.expect.metrics.end() && run.record.metrics.contains(metric) &&
+         run.record.metrics.at(metric) > std::max(bound->second.at_least, bound->second.equals);
+}
+
 }  // namespace
 
 const Operation* operation_in(const Subjects& subjects, const Violation* violation,
@@ -89,6 +97,8 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
     });
     out.is_of_step = true;
     out.is_about_time = !all.empty() && is_unserved(*all.front());
+  } else if (is_excess_of_successes(run, name)) {
+    return out;
   } else if (violation == nullptr && name.find("latency") != std::string::npos) {
     all = slow_operations(run, name);
     out.is_about_time = out.is_latency = true;

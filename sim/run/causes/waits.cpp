@@ -65,8 +65,8 @@ CauseLink wait_link(const Case& run, const Wait& wait) {
     case For::quorum:
       return as(Kind::lost_quorum);
     case For::later_term:
-      return options.raft.pre_vote ? as(Kind::later_term)
-                                   : as(Kind::later_term, {{"raft.pre-vote", "false", {"true"}}});
+      if (options.raft.pre_vote) return as(Kind::later_term);
+      return as(Kind::later_term, {{"raft.pre-vote", "false", {"true"}}});
     case For::candidates:
       return as(Kind::needs_candidates, {replication_setting(options, "unclean")});
     case For::last_primary:
@@ -183,6 +183,21 @@ Links leadership_of(const Case& run, const Wait& wait, Period time) {
   return out;
 }
 
+bool still_leads(const Case& run, NodeId node, MonotonicTime at) {
+  bool leads = false;
+  for (const Noted& each : run.log->facts()) {
+    if (each.at > at) break;
+    if (each.node != node) continue;
+    const auto* const won = std::get_if<fact::BecameLeader>(&each.fact);
+    const auto* const lost = std::get_if<fact::LostLeadership>(&each.fact);
+    if (won != nullptr && won->group == kClusterGroup) leads = true;
+    if ((lost != nullptr && lost->group == kClusterGroup) ||
+        is_any<fact::ProcessCrashed, fact::ProcessHalted>(each.fact))
+      leads = false;
+  }
+  return leads;
+}
+
 Links follow(const Case& run, const Wait& wait, Period time) {
   const NodeOptions& options = run.schedule.node;
   // A campaign or a repair reports its wait when it times out.
@@ -205,8 +220,19 @@ Links follow(const Case& run, const Wait& wait, Period time) {
   // If a fault explains the wait, only an election that has lasted adds to that.
   const Links election =
       leadership_of(run, wait, {reaches_fault(below) ? time.until : time.from, time.until});
-  if (!election.empty())
-    return tree(wait_link(run, wait), reaches_fault(below) ? below : Links{}, election);
+  // A primary that is cut off campaigns in vain, but the others have a leader that could replace
+  // it.
+  const NodeId primary = wait.what == For::redirect ? wait.on.front() : wait.node;
+  const NodeId controller = leader_at(run, time.until);
+  const bool is_replaceable = !election.empty() && !election.front().partition &&
+                              election.front().hosts == std::vector{host_of(primary)} &&
+                              controller != primary && still_leads(run, controller, time.until);
+  if (!election.empty() && !(is_replaceable && wait.what == For::redirect)) {
+    Links out = tree(wait_link(run, wait), reaches_fault(below) ? below : Links{}, election);
+    if (is_replaceable && wait.what == For::lease && wait.partition)
+      append_below(out, no_failover(run, *wait.partition, time, primary));
+    return out;
+  }
   if (wait.what == For::redirect && below.empty()) {
     // A redirect can lead to a node that does not lead either.
     const Wait* const there = last_wait(run, time.until, [&](const Wait& each) {
@@ -214,7 +240,7 @@ Links follow(const Case& run, const Wait& wait, Period time) {
     });
     if (there != nullptr) below = tree(wait_link(run, *there));
   } else if (wait.what == For::redirect && wait.partition) {
-    append(below, no_failover(run, *wait.partition, time));
+    append(below, no_failover(run, *wait.partition, time, primary));
   } else if (wait.what == For::in_sync && reaches_fault(below)) {
     const auto follower =
         std::ranges::find_if(wait.on, [&](NodeId node) { return node != wait.node; });
@@ -296,18 +322,28 @@ Links of_operation(const Case& run, const Operation& operation) {
   // The last reason of each node that was asked. If a node began to replicate the request, that
   // wait comes first, whatever it said to later tries.
   std::map<std::pair<NodeId, bool>, Wait> last;
+  std::map<NodeId, MonotonicTime> replicating;  // since when
   for (const Wait& each : run.provenance->waits) {
-    if (is_its(each.request) && each.at <= time.until &&
-        !served.contains({each.request, each.node}) && std::ranges::count(asked, each.node) != 0)
-      last[{each.node, each.what <= For::in_sync}] = each;
+    if (!is_its(each.request) || each.at > time.until ||
+        served.contains({each.request, each.node}) || std::ranges::count(asked, each.node) == 0)
+      continue;
+    last[{each.node, each.what <= For::in_sync}] = each;
+    if (each.what <= For::in_sync) replicating.try_emplace(each.node, each.at);
   }
   std::multimap<For, Links> chains;
-  for (const auto& [node, wait] : last) chains.emplace(wait.what, follow(run, wait, time));
+  for (const auto& [node, wait] : last) {
+    // After several tries, the replication that finally succeeded may have taken little of the
+    // time.
+    const bool is_minor = !is_unserved(operation) && asked.size() > 1 &&
+                          wait.what <= For::in_sync &&
+                          3 * (time.until - replicating.at(wait.node)) < time.until - time.from;
+    if (!is_minor) chains.emplace(wait.what, follow(run, wait, time));
+  }
   const Address client = client_address(operation.id.client);
   const Timeout timeout = timeout_of(run.schedule.client);
   Links direct = or_timeout(obstacles(run, client, asked, time),
                             short_timeout(run, client, asked, time.until, timeout));
-  const bool comes_first = last.empty() || has_kind(direct, Kind::short_timeout);
+  const bool comes_first = chains.empty() || has_kind(direct, Kind::short_timeout);
   chains.emplace_hint(comes_first ? chains.begin() : chains.end(),
                       comes_first ? For::replicas : For::expiry, std::move(direct));
   auto best =

@@ -104,6 +104,23 @@ Links of_preloaded(const CausalLog& log, const Operation& write, NodeId node, In
   return out.empty() ? tree({.kind = Kind::preload_missing}) : out;
 }
 
+// A node that has its own link needs no second one as the source of an older value.
+Links without_repeated_sources(const Links& links) {
+  Links out;
+  std::uint32_t deepest = UINT32_MAX;
+  for (const CauseLink& each : links) {
+    if (each.depth > deepest) continue;
+    const bool is_repeated =
+        each.kind == Kind::still_held &&
+        std::ranges::any_of(links, [&each](const CauseLink& other) {
+          return other.depth == 0 && other.hosts == each.hosts && other.request == each.request;
+        });
+    deepest = is_repeated ? each.depth : UINT32_MAX;
+    if (!is_repeated) out.push_back(each);
+  }
+  return out;
+}
+
 // Levels whose replicas need not overlap are part of the cause.
 std::vector<CitedSetting> weak_levels(const CausalLog& log, const Operation& read,
                                       const Operation& write) {
@@ -146,7 +163,7 @@ Links of_read(const CausalLog& log, const Operation& read, const Operation& miss
                    .settings = weak_levels(log, read, missed)});
   }
   for (const NodeId node : nodes) append(out, of_copy(log, read, missed, node));
-  return out;
+  return without_repeated_sources(out);
 }
 
 Links of_owners(const CausalLog& log, const Operation& write, NodeId suspect, Instant now) {
@@ -185,7 +202,7 @@ Links of_owners(const CausalLog& log, const Operation& write, NodeId suspect, In
                 .hosts = hosts_of(holders),
                 .at = now.at,
                 .request = cited(write)});
-  append(out, lacks);
+  append(out, without_repeated_sources(lacks));
   return out;
 }
 
@@ -209,6 +226,18 @@ std::vector<CauseLink> why_nodes_lack(const CausalLog& log, const Operation& wri
   return why::tree(first, reasons);
 }
 
+std::vector<CauseLink> missed_while_down(const Operation& write, NodeId node, const Span& down) {
+  if (!why::outlasts(down, write)) return {};
+  const CauseLink missed{.kind = LinkKind::down_during_write,
+                         .hosts = {why::host_of(node)},
+                         .at = down.from,
+                         .until = down.until,
+                         .request = why::cited(write)};
+  const CauseLink unrepaired{
+      .kind = LinkKind::not_repaired, .hosts = missed.hosts, .settings = {{"sync", "none"}}};
+  return why::tree(why::opening(write), why::tree(missed, {unrepaired}));
+}
+
 std::string why_without_log(const Schedule& schedule, const World& world, const Span& down,
                             const Operation& read) {
   if (!read.direct || !world.system().reports_internals || !schedule.node.sync.mechanisms.empty())
@@ -220,13 +249,7 @@ std::string why_without_log(const Schedule& schedule, const World& world, const 
       world.node(read.served_by).member && world.map().owns(read.served_by, history.partition);
   if (write.id.client.is_none()) return {};
   if (history.writes.size() != 1 || !should_have_it || !why::outlasts(down, write)) return {};
-  const CauseLink missed{.kind = LinkKind::down_during_write,
-                         .hosts = {why::host_of(read.served_by)},
-                         .at = down.from,
-                         .until = down.until,
-                         .request = why::cited(write)};
-  const CauseLink unrepaired{.kind = LinkKind::not_repaired};
-  return cause_text({.links = why::tree(why::opening(write), why::tree(missed, {unrepaired}))});
+  return cause_text({.links = missed_while_down(write, read.served_by, down)});
 }
 
 }  // namespace rejoin::sim

@@ -42,6 +42,11 @@ struct WrongRead {
 [[nodiscard]] std::vector<CauseLink> why_nodes_lack(const CausalLog& log, const Operation& write,
                                                     const Violation& violation);
 
+// Returns the links for a node that nothing repairs, if it was down for long enough to be certain
+// that it missed the write.
+[[nodiscard]] std::vector<CauseLink> missed_while_down(const Operation& write, NodeId node,
+                                                       const Span& down);
+
 // The text of why_read_missed, for the one case that needs no log: the node was down long enough
 // to miss the only write of the key, and nothing repairs. Empty in every other case. `down` is the
 // last time that the node that answered was down.

@@ -330,11 +330,32 @@ class Origins(Case):
         self.check("deaf-accusers", "node-8 had suspected node-1", "to node-8 were delayed", without="disk")
 
     def test_a_timeout_that_is_shorter_than_the_round_trip(self):
-        self.check("eviction-loop", "`membership.timeout` is 100ms", "takes 240ms", "about every 5s")
+        self.check("eviction-loop", "`membership.timeout` is 100ms", "takes 240ms", "on average every 5s")
         self.check("slow-election", "`raft.election` is 150ms..300ms", "takes 400ms")
 
     def test_why_nobody_took_over(self):
         self.check("slow-failover", "had not declared node-3 down: that takes 30 failed checks")
+
+    def test_an_isolated_primary_is_not_blamed_for_its_own_campaign(self):
+        text = (ROOT / "tests/e2e/cluster/causes/slow-failover.yaml").read_text().replace("format: 1\n", "")
+        self.assertIn("30 failed checks", self.report(text.replace("crash:", "isolate:"))["causes"]["majority-serves"])
+
+    def test_a_metric_is_explained_by_what_drove_it_past_its_bound(self):
+        def cause(bound):
+            return "".join(self.report("""
+cluster: { nodes: 3, partitions: 1 }
+replicate: primary
+membership: { interval: 1s, timeout: 500ms, failures: 5, remove-after: never }
+timeline: [{ at: 2s, write: a }, { label: down, at: 5s, crash: primary(a), for: 20s }, write: a]
+""" + f"expect: {{ metrics: {{ {bound} }} }}")["causes"].values())
+
+        self.assertRegex(cause("write_latency_p99_ns: { at-most: 1s }"), "redirect .* 5 failed checks")
+        self.assertRegex(cause("detection_first_ns: { at-most: 2s }"), "5 failed checks.* confirm the cause: step down")
+        self.assertRegex(cause("min_copies: { at-least: 3 }"), r"^node-3 was down from 5.000s")
+
+    def test_an_expected_stale_read_has_links(self):
+        report = self.report("seed/t0-t5")
+        self.assertEqual(report["cause_details"]["no-stale-read"]["says"], report["reads"][0]["why"])
 
     def test_an_unclean_election(self):
         self.check("unclean-election", "node-4 had been out of the in-sync set", "`unclean: true`",
