@@ -52,7 +52,7 @@ CauseLink as_printed(const Clause& clause) {
     if (!clause.prints(placeholder) && !clause.prints("{down}")) time.reset();
     if (time) time = std::chrono::floor<std::chrono::milliseconds>(*time);
   };
-  round(out.at, "{at}");
+  round(out.at, clause.prints("{since}") ? "{since}" : "{at}");
   round(out.until, "{until}");
   if (clause.prints("{longest}")) out.duration.reset();
   out.depth = 0;
@@ -243,6 +243,7 @@ class SentenceWriter {
     if (name == "peers") return hosts_text(link.peers);
     if (name == "do") return link.peers.size() == 1 ? "does" : "do";
     if (name == "at") return time_text(link.at);
+    if (name == "since") return time_text(link.at) + (link.at && !link.until ? " on" : "");
     if (name == "until") return time_text(link.until);
     if (name == "when")
       return link.at ? (clause.has_several_times ? "by " : "at ") + time_text(link.at) : "";
@@ -346,7 +347,9 @@ std::string reruns_text(const FailureCause& cause) {
          (others.empty() ? "" : ". They also need " + unlinked_text(cause, others));
 }
 
-void add_losses(const std::vector<Clause>& clauses, std::vector<WriteLoss>& out) {
+// `acknowledged` is the end of the write, which is when a node that was away has missed it.
+void add_losses(const std::vector<Clause>& clauses, MonotonicTime acknowledged,
+                std::vector<WriteLoss>& out) {
   for (Clause each : clauses) {
     const LinkKind kind = each.link.kind;
     const bool is_of_replica =
@@ -354,7 +357,10 @@ void add_losses(const std::vector<Clause>& clauses, std::vector<WriteLoss>& out)
         (kind >= LinkKind::lossy_failover && kind <= LinkKind::deposed_writer) ||
         kind == LinkKind::stranded;
     if (!is_of_replica) {
-      add_losses(each.below, out);
+      add_losses(
+          each.below,
+          introduces_write(each.link) ? each.link.until.value_or(MonotonicTime{}) : acknowledged,
+          out);
       continue;
     }
     // Repairs and other background have their own events.
@@ -365,6 +371,7 @@ void add_losses(const std::vector<Clause>& clauses, std::vector<WriteLoss>& out)
                        each.link.request.value_or(CitedRequest{}).invoked);
     for (const Clause& next : each.below)
       loss.at = std::max(loss.at, next.link.at.value_or(loss.at));
+    if (kind <= LinkKind::not_member) loss.at = std::max(loss.at, acknowledged);
     if (kind == LinkKind::sent) {
       loss.senders = each.link.peers;
       loss.receivers = each.link.hosts;
@@ -407,7 +414,7 @@ std::vector<std::string> named_steps(const FailureCause& cause) {
 
 std::vector<WriteLoss> write_losses(const FailureCause& cause) {
   std::vector<WriteLoss> out;
-  cause_rendering::add_losses(cause_rendering::forest_of(cause.links), out);
+  cause_rendering::add_losses(cause_rendering::forest_of(cause.links), {}, out);
   return out;
 }
 

@@ -46,7 +46,7 @@ constexpr LinkPhrase kAll[] = {
      "{hosts} {was/were} {down}{step}, during the {noun}"},
     {Kind::not_stored, "not-stored", "{hosts} {has/have} not stored {write}"},
     {Kind::not_member, "not-member",
-     "{hosts} {was not a member/were not members} of the cluster[ from {at}][ until "
+     "{hosts} {was not a member/were not members} of the cluster[ from {since}][ until "
      "{until}]{step}, so {it was/they were} not sent the {noun}"},
     {Kind::not_owner_then, "not-owner-then",
      "{hosts} did not own {partition} at the time of the {noun}, so {it was/they were} not sent "

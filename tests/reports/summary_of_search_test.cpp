@@ -37,7 +37,7 @@ CampaignRecord passing_search() {
 void add_failures(CampaignRecord& record, int count) {
   for (int i = 0; i < count; ++i) {
     const std::string slug = "bug-" + std::to_string(i);
-    record.groups.push_back({slug, "linearizable", "", long_text(), 7, 2, slug + ".yaml", "1 key",
+    record.groups.push_back({slug, "serializable", "", long_text(), 7, 2, slug + ".yaml", "1 key",
                              "rejoin run " + slug});
     record.history[slug].turns = {{FailureTurn::Kind::returned, 3, ""}};
   }
@@ -108,7 +108,7 @@ TEST_CASE(
     CampaignRecord record = passing_search();
     add_failures(record, count);
     const std::vector<std::string> block = {"FAIL store",
-                                            "  linearizable: many words",
+                                            "  serializable: many words",
                                             "shrunk to  1 key",
                                             "saved      bug-0.yaml",
                                             "reproduce  rejoin run bug-0",

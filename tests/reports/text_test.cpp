@@ -169,8 +169,10 @@ TEST_CASE("summary: a crash shows the top of its stack") {
   RunRecord record = test::t0_t5();
   Violation& crash = record.violations.emplace_back();
   crash.invariant = "programs-behave";
-  for (int i = 0; i < 9; ++i)
+  for (std::size_t i = 0; i < 9; ++i) {
     crash.evidence.push_back("1.000s node-1: #" + std::to_string(i) + " find (store.c:18)");
+    crash.evidence_items.push_back({.kind = EvidenceItem::Kind::stack_frame, .line = i});
+  }
   const std::string text = text_summary({record}, {}, kScreenRows);
   CHECK(has(text, "#0 find"));
   CHECK_FALSE(has(text, "#8 find"));

@@ -64,6 +64,10 @@ std::vector<Labels> causes_behind(const FailureCause& observed, const Labels& fa
   std::vector<Labels> out = causes_among(
       ranked, [&](const Labels& kept) { return fails(in_order(kept)); }, stops);
   for (Labels& each : out) each = in_order(each);
+  // The set that was complete first comes first.
+  std::ranges::stable_sort(out, {}, [&faults](const Labels& each) {
+    return each.empty() ? faults.begin() : std::ranges::find(faults, each.back());
+  });
   return out;
 }
 

@@ -32,6 +32,7 @@ struct Finding {
   std::uint32_t other = kNone;   // that it conflicts with
   std::string says{};
   std::vector<std::uint32_t> inferences{};  // that it rests on
+  std::uint32_t mentioned = kNone;          // a further access that `says` names
 };
 
 class Analysis {

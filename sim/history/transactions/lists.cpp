@@ -64,7 +64,8 @@ class ListChecker {
       const Write& source = view_.writes[write];
       if (source.outcome == Outcome::failed) aborted = source.access;
       if (source.outcome == Outcome::ok && aborted != kNone) {
-        analysis_.report(Anomaly::dirty_update, longest_, aborted, [&](Finding&) {
+        analysis_.report(Anomaly::dirty_update, longest_, aborted, [&](Finding& finding) {
+          finding.mentioned = source.access;
           return analysis_.read_text(longest_) + ", in which " +
                  analysis_.write_text(source.access) + " and committed follows " +
                  analysis_.write_text(aborted) + " before it failed";

@@ -124,6 +124,7 @@ Violation violation_of(const Analysis& analysis, Anomaly anomaly, const Finding&
     add_note(out, inference_text(analysis, analysis.inferences[i]));
     cite_inference(out, analysis, i);
   }
+  if (finding.mentioned != kNone) analysis.history.cite(out, analysis.op_of(finding.mentioned));
   if (cases > 1) add_note(out, "this is the first of " + count_text(cases, "case"));
   add_models(out, analysis.models, forbidden_by(anomaly).with(premise_of(analysis, finding)));
   return out;

@@ -143,8 +143,10 @@ class Diagnoser {
     if (older != nullptr && newer != nullptr)
       return retried_write(log, *older, *newer, log.read(read.id).returned);
     // The log takes a server's word for the writes that its answer shows, and the checker does not.
-    if (const Operation* const missed = operation("missed"))
-      return why_read_missed(log, read, *missed);
+    for (const char* name : {"missed", "delete"}) {
+      if (const Operation* const missed = operation(name))
+        return why_read_missed(log, read, *missed);
+    }
     // A read can miss several writes, and the cause should be about the one that the symptom cites.
     for (const Operation* each : named_) {
       const auto is_older = [&](RequestId seen) { return log.world().older(seen, each->id); };

@@ -268,7 +268,8 @@ Replica::Loss Replica::never_sent(MonotonicTime done) const {
   if (const std::optional<Span> outside = during_write(log_.node(node_).outside)) {
     CauseLink out = during(Kind::not_member, *outside);
     if (out.at == MonotonicTime{}) out.at.reset();
-    return {tree(out), outside->until ? std::optional(done) : std::nullopt};
+    if (outside->until) return {tree(out), done};
+    return {tree(out, tree(link(Kind::not_repaired)))};
   }
   const CausalLog::Write& write = log_.write(write_.id);
   if (!write.owners.empty() && std::ranges::count(write.owners, node_) == 0) {

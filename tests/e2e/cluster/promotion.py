@@ -103,7 +103,7 @@ timeline:
 check: [acknowledged-writes-survive]
 """
         text = " ".join(rejoin("run", self.file(scenario)).stdout.split())
-        self.assertIn("the data of node-3 was wiped at 5.000s, and it became primary at 5.0", text)
+        self.assertIn("the data of node-3 was wiped at 5.000s (step step-1), and it became primary at 5.0", text)
 
     def test_a_wipe_that_a_promotion_made_good_is_not_the_cause(self):
         scenario = """

@@ -93,7 +93,7 @@ TEST_CASE("a key that returns for want of a tombstone is not blamed on the confl
     const RunRecord record =
         explained(schedule_of("sync: read-repair\ntombstones: " + rule + "\n" + kMissedDelete));
     check_why(record, "all",
-              {"node-1 had applied the delete but " + words, "could not override",
+              {"node-1 and node-2 had applied the delete but " + words, "could not override",
                "node-3 was down from 2.000s", "the delete never reached it"});
     check_why(record, "again", {words, "so it accepted the value of 0.000s", "a repair"});
   }
@@ -106,13 +106,15 @@ TEST_CASE("a repair that cannot bring a delete says that its source kept no tomb
 }
 
 TEST_CASE("a replica that had the write is not left unexplained") {
-  check_why(explained(schedule_of(R"(timeline:
+  check_why(
+      explained(schedule_of(R"(timeline:
   - { label: first, write: { key: key-1, level: all } }
   - { label: cut, at: 2s, isolate: node-3, for: 1s }
   - { label: second, write: { key: key-1, via: node-1 } }
   - { label: ask, at: 5s, read: { key: key-1, via: node-3, level: all } }
 )")),
-            "ask", {"node-1 had the write", "without versions", "network between them was cut"});
+      "ask",
+      {"node-1 and node-2 had the write", "without versions", "network between them was cut"});
   check_why(explained(schedule_of(R"(versions: dvv
 conflict: lww
 cluster: { clients: 2 }

@@ -76,11 +76,12 @@ class RecoveryComplete final : public Invariant {
     std::map<GroupId, MonotonicTime> logs_read;
   };
 
-  void fail(const FactEvent& event, const char* code, const std::string& how) {
+  void fail(const FactEvent& event, const char* code, const std::string& how,
+            const std::vector<RequestId>& writes = {}) {
     const NodeId node = event.source.node;
     report(event, {.node = node,
                    .says = to_name(node) + " restarted " + how,
-                   .evidence = Evidence().add_summary(event.at, node).lines(),
+                   .evidence = Evidence().add_summary(event.at, node).citing(writes).lines(),
                    .code = code,
                    .fields = Details().add("restarted", event.at).take(),
                    .excuse = excuse_});
@@ -110,8 +111,8 @@ class RecoveryComplete final : public Invariant {
       count_judgement();
       if (std::ranges::binary_search(found.seqs, each.first)) return false;
       if (each.first <= disk.hints_durable)
-        fail(event, "hint-lost",
-             "without its durable hint of write " + to_name(each.second.second));
+        fail(event, "hint-lost", "without its durable hint of write " + to_name(each.second.second),
+             {each.second.second});
       return true;
     });
   }
