@@ -245,7 +245,12 @@ enum class LinkKind : std::uint8_t {
   guaranteed,
   nothing_to_check,
   not_provoked,
+
+  // Details of tries, queues and siblings.
+  tries_unanswered,
+  backlog,
+  kept_as_sibling,
 };
-inline constexpr LinkKind kLastLinkKind = LinkKind::not_provoked;
+inline constexpr LinkKind kLastLinkKind = LinkKind::kept_as_sibling;
 
 }  // namespace rejoin

@@ -390,6 +390,13 @@ constexpr LinkPhrase kAll[] = {
     {Kind::guaranteed, "guaranteed", "these settings guarantee {name}"},
     {Kind::nothing_to_check, "nothing-to-check", "it had nothing to check: {quote}"},
     {Kind::not_provoked, "not-provoked", "the steps of this seed did not lead to a violation"},
+
+    // Details of tries, queues and siblings.
+    {Kind::tries_unanswered, "tries-unanswered",
+     "{hosts} waited in vain for {peers}, up to {value} for each try (`{setting}`)"},
+    {Kind::backlog, "backlog", ", so a queue built up in which a message waited {longest}"},
+    {Kind::kept_as_sibling, "kept-as-sibling",
+     "neither writer had read the other's value, so that one stayed as a sibling"},
 };
 
 constexpr bool has_every_kind_in_order() {

@@ -50,7 +50,9 @@ struct Timeout {
 
 // ---- waits.cpp ----
 
-[[nodiscard]] Links of_operation(const Case& run, const Operation& operation);
+// Follows the operation until it ends, or until the symptom if that comes first.
+[[nodiscard]] Links of_operation(const Case& run, const Operation& operation,
+                                 MonotonicTime symptom);
 // Follows an election that was still open, preferably as `node` saw it. Without a partition, it is
 // the cluster's election.
 [[nodiscard]] Links of_election(const Case& run, std::optional<PartitionId> partition, Period time,

@@ -80,7 +80,7 @@ class Diagnoser {
     Links first;
     for (std::size_t i = 0; about_.is_about_time && i < named_.size();
          i += named_.size() / kSample + 1) {
-      Links links = of_operation(run_, *named_[i]);
+      Links links = of_operation(run_, *named_[i], symptom_);
       if (reaches_fault(with_origins(run_, links))) {
         append(links, lasting_harm(*named_[i]));
         return links;
@@ -96,7 +96,7 @@ class Diagnoser {
     const bool is_calm = std::ranges::all_of(
         run_.record.faults, [&](const FaultRecord& each) { return each.until < typical.invoked; });
     if (!is_calm || typical.invoked <= first.invoked) return {};
-    const Links later = of_operation(run_, typical);
+    const Links later = of_operation(run_, typical, symptom_);
     if (reaches_fault(with_origins(run_, later)) ||
         (about_.is_latency && !has_kind(later, Kind::queued)))
       return {};
@@ -151,7 +151,8 @@ class Diagnoser {
     for (const Operation* each : named_) {
       const auto is_older = [&](RequestId seen) { return log.world().older(seen, each->id); };
       if (changes_key(each->kind) && each->key == read.key && each->result == ResultKind::ok &&
-          each->returned < read.invoked && !read.observed.empty() &&
+          each->returned < read.invoked &&
+          (!read.observed.empty() || each->kind == OperationKind::write) &&
           std::ranges::all_of(read.observed, is_older) && log.read(read.id).missed != RequestId{})
         return why_read_missed(log, read, *each);
     }

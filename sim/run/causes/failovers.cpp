@@ -3,6 +3,7 @@
 
 #include "sim/faults/fault.hpp"
 #include "sim/run/causes/analyses.hpp"
+#include "sim/run/causes/replica.hpp"
 
 namespace rejoin::sim::why {
 
@@ -65,6 +66,9 @@ Links no_failover(const Case& run, PartitionId partition, Period time, NodeId su
                   .settings = {{"raft.election", range_text(1), {range_text(5)}}}})
           : Links{};
   if (!has_controller(run)) return tree(link, timeout);
+  if (CitedSetting rule = replication_setting(options, "failover", {"auto"}); rule.value == "none")
+    return tree(
+        {.kind = Kind::needs_last_primary, .peers = link.hosts, .settings = {std::move(rule)}});
   const NodeId controller = leader_at(run, time.until);
   if (controller == leader)
     return tree(link, tree({.kind = Kind::leads_cluster, .hosts = link.hosts}), timeout);
@@ -117,7 +121,12 @@ Links unsafe_election(const Case& run, const CauseLink& failover) {
                  .settings = {unclean}});
   const bool was_acknowledged_early =
       failover.kind == Kind::lossy_failover || failover.kind == Kind::deposed_writer;
-  if (acks.value != "primary" || !was_acknowledged_early) return {};
+  if (acks.value != "primary" || !was_acknowledged_early || !failover.request) return {};
+  // The setting plays no part if the successor had the write, or would never have been sent it.
+  const Operation* const write = run.log->world().find_write(failover.request->id);
+  if (write == nullptr || !owned_at(*run.log, node, *failover.partition, write->invoked) ||
+      Replica(*run.log, *write, node, {kForever, UINT64_MAX}).ever_had())
+    return {};
   return tree({.kind = Kind::asynchronous, .settings = {acks}});
 }
 

@@ -177,6 +177,14 @@ class ObstacleSearch {
     if (worst_.cost >= whole_ || took <= 2 * std::max(worst_.cost, unneeded_.cost) ||
         5 * took <= scale_)
       return;
+    if (has_kind(worst_.links, Kind::slow_host) &&
+        worst_.links.front().hosts.front() == slowest->to) {
+      worst_.cost = took;
+      return append_below(worst_.links, tree({.kind = Kind::backlog,
+                                              .hosts = {slowest->to},
+                                              .at = slowest->sent,
+                                              .duration = took}));
+    }
     const Kind kind = slowest->ended == kForever ? Kind::undelivered_message : Kind::slow_message;
     if (offer("", took,
               {.kind = kind,

@@ -18,8 +18,9 @@ NodeId first_node(const std::vector<Address>& hosts) {
 
 // An obstacle needs a link that says what it led to, whereas a decision speaks for itself.
 Links introduced(CauseLink heading, const Links& reasons) {
-  constexpr Kind kDecisions[] = {Kind::declared_down, Kind::suspected, Kind::evicted,
-                                 Kind::evicted_repeatedly, Kind::removed_by_operator};
+  constexpr Kind kDecisions[] = {
+      Kind::declared_down,      Kind::suspected,           Kind::evicted,
+      Kind::evicted_repeatedly, Kind::removed_by_operator, Kind::after_order};
   if (reasons.empty() || std::ranges::count(kDecisions, reasons.front().kind) != 0) return reasons;
   return tree(std::move(heading), reasons);
 }
@@ -55,6 +56,12 @@ class OriginSearch {
       case Kind::missing_on_disk:
         blame_outage(node_, &Outage::step);
         return blame_faults([](const FaultSpec& each) { return each.traits.misreports_disk; });
+      case Kind::halted:
+        if (const Outage* const halt = last_outage(node_, at_);
+            halt == nullptr || !halt->step.empty())
+          return;
+        return blame_faults(
+            [](const FaultSpec& each) { return each.traits.fails_io || each.traits.fills_disk; });
       case Kind::message_cut:
       case Kind::message_lost:
         return blame_act();

@@ -162,10 +162,17 @@ CauseLink Replica::tombstone_fate() const {
   return out;
 }
 
+CauseLink Replica::holding(Kind kind) const {
+  CauseLink out = link(kind);
+  for (const RequestId id : copies_[last_holding()].writes) {
+    if (id == write_.id) return link(kind);
+    if (log_.world().older(write_.id, id)) out.request = link(kind, now_.at, id).request;
+  }
+  return out;
+}
+
 Links Replica::forgotten_delete() const {
-  CauseLink applied = link(Kind::applied);
-  applied.request = arrival().request;
-  return tree(applied, tree(tombstone_fate()));
+  return tree(holding(Kind::applied), tree(tombstone_fate()));
 }
 
 Links Replica::overwritten(const Noted& end) const {

@@ -26,6 +26,8 @@ class Replica {
   [[nodiscard]] Links lack(bool with_repairs) const;
   // Explains why no repair or hint brought the write after that time.
   [[nodiscard]] Links unrepaired(MonotonicTime since) const;
+  // Returns a link about the write, or about the newer one that the node has in its place.
+  [[nodiscard]] CauseLink holding(Kind kind) const;
   // Returns one tree for a node that has applied a delete, and has no record of it.
   [[nodiscard]] Links forgotten_delete() const;
   // Returns a link about this node and this write.

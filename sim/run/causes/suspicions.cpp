@@ -204,6 +204,12 @@ Links removal(const Case& run, NodeId node, MonotonicTime until) {
   const MonotonicTime before = times.size() > 1 ? times[times.size() - 2] : MonotonicTime{};
   if (const FaultRecord* const step = dismissal(run, node, {before, at})) {
     run.blame(link, step->label);
+    if (Faults::find(step->fault)->traits.founds_cluster) {
+      link.kind = Kind::after_order;
+      link.at = step->at;
+      link.quote = step->what;
+      return tree(link);
+    }
     // An operator usually removes a node because it is down.
     for (const Outage& each : run.record.outages) {
       if (each.node == node && each.from <= step->at && each.until > step->at &&

@@ -233,18 +233,22 @@ Links follow(const Case& run, const Wait& wait, Period time) {
       append_below(out, no_failover(run, *wait.partition, time, primary));
     return out;
   }
+  const bool is_own = reaches_fault(below) && below.front().peers.empty() &&
+                      below.front().hosts == std::vector{host_of(wait.node)};
   if (wait.what == For::redirect && below.empty()) {
     // A redirect can lead to a node that does not lead either.
     const Wait* const there = last_wait(run, time.until, [&](const Wait& each) {
       return each.request == wait.request && each.node == wait.on.front();
     });
     if (there != nullptr) below = tree(wait_link(run, *there));
-  } else if (wait.what == For::redirect && wait.partition) {
+  } else if (wait.partition &&
+             (wait.what == For::redirect ||
+              (wait.what <= For::in_sync && is_own && time.until - time.from >= 1s))) {
     append(below, no_failover(run, *wait.partition, time, primary));
   } else if (wait.what == For::in_sync && reaches_fault(below)) {
     const auto follower =
         std::ranges::find_if(wait.on, [&](NodeId node) { return node != wait.node; });
-    if (follower != wait.on.end() && below.front().hosts != std::vector{host_of(wait.node)})
+    if (follower != wait.on.end() && !is_own)
       append(below, tree({.kind = Kind::still_in_sync,
                           .settings = {replication_setting(options, "lag", {"2s"})}},
                          of_election(run, {}, {time.until, time.until}, wait.node)));
@@ -258,6 +262,53 @@ Links follow(const Case& run, const Wait& wait, Period time) {
   return tree(wait_link(run, wait), below);
 }
 
+// Returns the nodes that left a try of the request unanswered until the client gave up on it.
+std::vector<NodeId> silent_coordinators(const Case& run,
+                                        const std::vector<const Provenance::Message*>& messages,
+                                        MonotonicTime until) {
+  std::set<NodeId> out;
+  for (const Provenance::Message* sent : messages) {
+    const MonotonicTime due = sent->sent + run.schedule.client.try_timeout;
+    const auto is_answer = [&](const Provenance::Message* each) {
+      return each->from == sent->to && each->sent >= sent->sent && each->ended < due &&
+             !each->is_dropped;
+    };
+    if (is_client(sent->from) && due - until < until - sent->sent &&
+        std::ranges::none_of(messages, is_answer))
+      out.insert(node_of(sent->to));
+  }
+  return {out.begin(), out.end()};
+}
+
+// Explains what stood between the client and the nodes that it asked.
+Links of_tries(const Case& run, Address client, const std::vector<NodeId>& asked,
+               std::vector<NodeId> silent, Period time) {
+  const Timeout timeout = timeout_of(run.schedule.client);
+  std::erase_if(silent, [&](NodeId node) { return obstacles(run, client, {node}, time).empty(); });
+  const std::vector<NodeId>& nodes = silent.empty() ? asked : silent;
+  Links out = or_timeout(obstacles(run, client, nodes, time),
+                         short_timeout(run, client, nodes, time.until, timeout));
+  if (silent.empty() || has_kind(out, Kind::short_timeout) ||
+      run.schedule.client.timeout <= timeout.value)
+    return out;
+  const CitedSetting setting{
+      timeout.setting, rejoin::to_text(timeout.value), {rejoin::to_text(timeout.value / 5)}};
+  return tree({.kind = Kind::tries_unanswered,
+               .hosts = {client},
+               .peers = hosts_of(silent),
+               .settings = {setting}},
+              out);
+}
+
+// Whether the partition got a new leader so early that the wait for one explains little.
+bool has_ended_early(const Case& run, const Wait& wait, Period time) {
+  if (!wait.partition || (wait.what != For::leader && wait.what != For::redirect)) return false;
+  return std::ranges::any_of(
+      run.log->promotions(*wait.partition, {kForever, UINT64_MAX}), [&](const auto& each) {
+        return each.when.at > wait.at && each.when.at - time.from < time.until - each.when.at;
+      });
+}
+
 CauseLink outcome_link(const Operation& operation, Period time, std::size_t tries) {
   CauseLink out{.kind = Kind::slow_operation,
                 .hosts = {client_address(operation.id.client)},
@@ -265,7 +316,8 @@ CauseLink outcome_link(const Operation& operation, Period time, std::size_t trie
                 .request = cited(operation),
                 .duration = time.until - time.from,
                 .count = tries > 1 ? tries : 0};
-  if (is_unserved(operation)) out.kind = operation.returned ? Kind::refused : Kind::timed_out;
+  if (is_unserved(operation)) out.kind = Kind::refused;
+  if (operation.returned != time.until) out.kind = Kind::timed_out;
   return out;
 }
 
@@ -303,18 +355,21 @@ Links of_unfinished(const Case& run, MonotonicTime at) {
                                    : follow(run, *last, {at, at});
 }
 
-Links of_operation(const Case& run, const Operation& operation) {
-  const Period time{operation.invoked,
-                    operation.returned.value_or(operation.invoked + run.schedule.client.timeout)};
+Links of_operation(const Case& run, const Operation& operation, MonotonicTime symptom) {
+  const MonotonicTime end =
+      operation.returned.value_or(operation.invoked + run.schedule.client.timeout);
+  const Period time{operation.invoked, std::clamp(symptom, operation.invoked, end)};
   const bool reads_first = run.schedule.client.read_first && changes_key(operation.kind);
   const auto is_its = [&](RequestId id) {
     return id.client == operation.id.client &&
            (id.n == operation.id.n || (reads_first && id.n + 1 == operation.id.n));
   };
   std::vector<NodeId> asked;
+  std::vector<const Provenance::Message*> messages;
   std::set<std::pair<RequestId, NodeId>> served;
   for (const Provenance::Message& each : run.provenance->messages) {
     if (!is_its(each.request) || each.sent > time.until) continue;
+    messages.push_back(&each);
     if (is_client(each.from)) asked.emplace_back(each.to.value);
     if (each.is_success && is_unserved(operation))
       served.emplace(each.request, NodeId(each.from.value));
@@ -330,19 +385,18 @@ Links of_operation(const Case& run, const Operation& operation) {
     last[{each.node, each.what <= For::in_sync}] = each;
     if (each.what <= For::in_sync) replicating.try_emplace(each.node, each.at);
   }
+  Links direct = of_tries(run, client_address(operation.id.client), asked,
+                          silent_coordinators(run, messages, time.until), time);
   std::multimap<For, Links> chains;
   for (const auto& [node, wait] : last) {
     // After several tries, the replication that finally succeeded may have taken little of the
     // time.
-    const bool is_minor = !is_unserved(operation) && asked.size() > 1 &&
+    const bool is_minor = !is_unserved(operation) && end == time.until && asked.size() > 1 &&
                           wait.what <= For::in_sync &&
                           3 * (time.until - replicating.at(wait.node)) < time.until - time.from;
-    if (!is_minor) chains.emplace(wait.what, follow(run, wait, time));
+    if (!is_minor && (direct.empty() || !has_ended_early(run, wait, time)))
+      chains.emplace(wait.what, follow(run, wait, time));
   }
-  const Address client = client_address(operation.id.client);
-  const Timeout timeout = timeout_of(run.schedule.client);
-  Links direct = or_timeout(obstacles(run, client, asked, time),
-                            short_timeout(run, client, asked, time.until, timeout));
   const bool comes_first = chains.empty() || has_kind(direct, Kind::short_timeout);
   chains.emplace_hint(comes_first ? chains.begin() : chains.end(),
                       comes_first ? For::replicas : For::expiry, std::move(direct));

@@ -36,8 +36,8 @@ Links of_copy(const CausalLog& log, const Operation& read, const Operation& miss
   if (replica.has()) {
     const RequestId seen = read.observed.empty() ? RequestId{} : read.observed.front();
     const Kind answer = read.observed.empty() ? Kind::answered_not_found : Kind::answered_other;
-    return tree(replica.link(Kind::had), tree(replica.link(answer, noted.returned.at, seen),
-                                              preference(log, missed, seen, true)));
+    return tree(replica.holding(Kind::had), tree(replica.link(answer, noted.returned.at, seen),
+                                                 preference(log, missed, seen, true)));
   }
   if (!look.owners.empty()) {
     CauseLink out =

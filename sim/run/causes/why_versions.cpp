@@ -53,7 +53,10 @@ CauseLink rule_of(const CausalLog& log, RequestId lost, RequestId won, bool in_r
   if (log.world().find_write(won) == nullptr) return {.kind = Kind::unknown};
   if (orders_totally(store.versions)) return later_stamp(log, lost, won);
   const bool chooses = store.conflict != "natural" && store.conflict != "siblings";
-  if (!chooses || log.world().seen_by(won, lost)) return {.kind = Kind::unknown};
+  if (log.world().seen_by(won, lost) || (!chooses && !in_read)) return {.kind = Kind::unknown};
+  if (!chooses)
+    return {.kind = Kind::kept_as_sibling,
+            .settings = {{.path = "client.read-first", .alternatives = {"true"}}}};
   return {.kind = Kind::conflict_rule, .settings = {{"conflict", store.conflict, {"siblings"}}}};
 }
 

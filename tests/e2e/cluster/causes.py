@@ -357,6 +357,15 @@ timeline: [{ at: 2s, write: a }, { label: down, at: 5s, crash: primary(a), for: 
         report = self.report("seed/t0-t5")
         self.assertEqual(report["cause_details"]["no-stale-read"]["says"], report["reads"][0]["why"])
 
+    def test_an_operation_that_is_still_open_at_the_symptom(self):
+        self.check("open-operation", "got no answer within", "waited for its whole in-sync set")
+
+    def test_a_client_that_waits_for_dead_coordinators(self):
+        self.check("dead-coordinators", "waited in vain for node-4 and node-6", "`client.try-timeout`", without="raft.election")
+
+    def test_a_setting_that_played_no_part_is_not_blamed(self):
+        self.check("forced-cluster", "node-5 became primary", "An operator", without="acks")
+
     def test_an_unclean_election(self):
         self.check("unclean-election", "node-4 had been out of the in-sync set", "`unclean: true`",
                    "node-4 was down from 40.000s", without="durable")
