@@ -39,6 +39,11 @@ std::vector<Clause> forest_of(std::span<const CauseLink> links) {
     while (size < links.size() && links[size].depth > links.front().depth) ++size;
     out.push_back({links.front(), forest_of(links.subspan(1, size - 1))});
     links = links.subspan(size);
+    // A clause that continues a sentence has to come before any further sentence.
+    if (auto place = out.end() - 1; place->pattern().starts_with(", ")) {
+      for (; place != out.begin() && (place - 1)->pattern().starts_with(kFullStop); --place)
+        std::iter_swap(place, place - 1);
+    }
   }
   return out;
 }

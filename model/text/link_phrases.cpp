@@ -126,7 +126,8 @@ constexpr LinkPhrase kAll[] = {
      "without versions, the coordinator cannot tell which copy is newer"},
     {Kind::last_arrival_wins, "last-arrival-wins",
      "without versions, the last write to arrive wins"},
-    {Kind::higher_version, "higher-version", "that one has the higher version"},
+    {Kind::higher_version, "higher-version",
+     "that one has the higher version, and `versions: {value}` keeps only the highest"},
     {Kind::stamped_late, "stamped-late",
      "the older one has the later timestamp, because a delayed or repeated request for it was "
      "stamped at {at}"},

@@ -210,7 +210,12 @@ Links Replica::stale_source(const Noted& end) const {
   const Instant then{end.at, end.event};
   for (const auto& [id, copies] : log_.copies(write_.key)) {
     const Replica other(log_, write_, id, then);
-    if (other.ever_had() || !Replica(log_, *older, id, then).has() ||
+    if (other.has()) continue;
+    // A node that got the older value back in the same way is not where that value survived.
+    const bool was_overwritten =
+        other.ever_had() &&
+        is_any<fact::RecordWritten>(other.copies_[other.last_holding() + 1].cause.fact);
+    if (was_overwritten || !Replica(log_, *older, id, then).has() ||
         span_at(log_.node(id).down, end.at))
       continue;
     return tree(other.link(Kind::still_held), other.lack(/*with_repairs=*/false));

@@ -251,7 +251,9 @@ Links follow(const Case& run, const Wait& wait, Period time) {
     if (follower != wait.on.end() && !is_own)
       append(below, tree({.kind = Kind::still_in_sync,
                           .settings = {replication_setting(options, "lag", {"2s"})}},
-                         of_election(run, {}, {time.until, time.until}, wait.node)));
+                         still_leads(run, controller, time.until)
+                             ? Links{}
+                             : of_election(run, {}, {time.until, time.until}, wait.node)));
   } else if (wait.what == For::leader && wait.partition) {
     const auto leaders = run.log->promotions(*wait.partition, {kForever, UINT64_MAX});
     const auto after =

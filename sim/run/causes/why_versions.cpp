@@ -21,7 +21,8 @@ CauseLink later_stamp(const CausalLog& log, RequestId lost, RequestId won) {
   if (ours.version == Version{} || other.version <= ours.version) return {.kind = Kind::unknown};
   const Duration behind =
       (other.version.timestamp - ours.version.timestamp) + (ours.stamped - other.stamped);
-  if (!log.world().older(won, lost) || behind == Duration{}) return {.kind = Kind::higher_version};
+  if (!log.world().older(won, lost) || behind == Duration{})
+    return {.kind = Kind::higher_version, .settings = {versions_setting(log, "dvv")}};
   if (other.stamped > ours.stamped)
     return {.kind = Kind::stamped_late, .at = other.stamped, .settings = {timestamps_setting()}};
   const auto clock_of = [](const CausalLog::Write& write, RequestId id) {
