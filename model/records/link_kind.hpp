@@ -246,11 +246,13 @@ enum class LinkKind : std::uint8_t {
   nothing_to_check,
   not_provoked,
 
-  // Details of tries, queues and siblings.
+  // Details of tries, queues, siblings and restarts.
   tries_unanswered,
   backlog,
   kept_as_sibling,
+  timeout_exceeded,
+  replaced_on_restart,
 };
-inline constexpr LinkKind kLastLinkKind = LinkKind::kept_as_sibling;
+inline constexpr LinkKind kLastLinkKind = LinkKind::replaced_on_restart;
 
 }  // namespace rejoin

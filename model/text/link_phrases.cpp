@@ -392,12 +392,15 @@ constexpr LinkPhrase kAll[] = {
     {Kind::nothing_to_check, "nothing-to-check", "it had nothing to check: {quote}"},
     {Kind::not_provoked, "not-provoked", "the steps of this seed did not lead to a violation"},
 
-    // Details of tries, queues and siblings.
+    // Details of tries, queues, siblings and restarts.
     {Kind::tries_unanswered, "tries-unanswered",
      "{hosts} waited in vain for {peers}, up to {value} for each try (`{setting}`)"},
     {Kind::backlog, "backlog", ", so a queue built up in which a message waited {longest}"},
     {Kind::kept_as_sibling, "kept-as-sibling",
      "neither writer had read the other's value, so that one stayed as a sibling"},
+    {Kind::timeout_exceeded, "timeout-exceeded", "`{setting}` is only {value}"},
+    {Kind::replaced_on_restart, "replaced-on-restart",
+     ". A primary that restarts loses its role when it registers again (`resume: false`)"},
 };
 
 constexpr bool has_every_kind_in_order() {

@@ -34,6 +34,20 @@ std::optional<MonotonicTime> out_of_sync_since(const Case& run, NodeId node, Par
   return at_election;
 }
 
+// An operator had just made the node the primary.
+Links promotion_order(const Case& run, NodeId node, MonotonicTime at) {
+  constexpr Duration kOrderTime = 10s;
+  for (const FaultRecord& each : run.record.faults) {
+    if (!Faults::find(each.fault)->traits.promotes || std::ranges::count(each.nodes, node) == 0 ||
+        each.at > at || each.at + kOrderTime < at)
+      continue;
+    CauseLink order{.kind = Kind::promoted, .hosts = {host_of(node)}, .at = each.at};
+    run.blame(order, each.label);
+    return tree(order);
+  }
+  return {};
+}
+
 }  // namespace
 
 Links no_failover(const Case& run, PartitionId partition, Period time, NodeId suspect) {
@@ -82,6 +96,7 @@ Links loss_of_role(const Case& run, std::optional<PartitionId> partition, const 
   const bool is_appointed = partition && has_controller(run);
   if (is_appointed) {
     Links out = detection(run, {leader_at(run, view.at), view.target, view.at});
+    append(out, promotion_order(run, view.observer, view.at));
     if (!out.empty()) return out;
   }
   if (span_at(run.log->node(view.target).outside, view.at))
@@ -91,6 +106,10 @@ Links loss_of_role(const Case& run, std::optional<PartitionId> partition, const 
   const Period before{view.at - 3 * election.max - (is_appointed ? 2s : 0s), view.at};
   Links out =
       obstacles(run, host, {view.target}, before, is_appointed ? Traffic::health : Traffic::data);
+  if (const CitedSetting resume = replication_setting(run.schedule.node, "resume");
+      is_appointed && resume.value == "false" &&
+      (has_kind(out, Kind::down) || has_kind(out, Kind::restarted)))
+    out.push_back({.kind = Kind::replaced_on_restart, .settings = {resume}});
   if (is_appointed) return out;
   out = or_timeout(
       out, short_timeout(run, host, {view.target}, view.at, {"raft.election", election.min}));
@@ -101,15 +120,7 @@ Links unsafe_election(const Case& run, const CauseLink& failover) {
   if (!has_controller(run) || !failover.at || !failover.partition) return {};
   const NodeOptions& options = run.schedule.node;
   const NodeId node = node_of(failover.hosts.front());
-  for (const FaultRecord& each : run.record.faults) {
-    constexpr Duration kOrderTime = 10s;
-    if (!Faults::find(each.fault)->traits.promotes || std::ranges::count(each.nodes, node) == 0 ||
-        each.at > *failover.at || each.at + kOrderTime < *failover.at)
-      continue;
-    CauseLink order{.kind = Kind::promoted, .hosts = failover.hosts, .at = each.at};
-    run.blame(order, each.label);
-    return tree(order);
-  }
+  if (Links order = promotion_order(run, node, *failover.at); !order.empty()) return order;
   const CitedSetting unclean = replication_setting(options, "unclean", {"false"});
   const CitedSetting acks = replication_setting(options, "acks", {"in-sync", "majority"});
   const auto since = out_of_sync_since(run, node, *failover.partition, *failover.at);

@@ -68,7 +68,10 @@ class ObstacleSearch {
     offer_outages();
     offer_acts();
     const std::optional<Span> outside = span_at(run_.log->node(node_).outside, time_.from);
-    if (outside && host_ != peer_ && traffic_ == Traffic::data)
+    const std::optional<Span> down = span_at(run_.log->node(node_).down, time_.until);
+    if (down && down->from == MonotonicTime{} && worst_.links.empty())
+      offer("", whole_, {.kind = Kind::down, .hosts = {peer_}, .at = down->from});
+    if (outside && host_ != peer_ && traffic_ == Traffic::data && !has_answered())
       offer("", whole_, {.kind = Kind::outside, .hosts = {peer_}, .at = outside->from});
     offer_messages();
     if (unneeded_.cost <= std::max(worst_.cost, whole_ / 2) && !worst_.links.empty()) return worst_;
@@ -94,6 +97,15 @@ class ObstacleSearch {
   }
   [[nodiscard]] bool is_in_question(const Provenance::Message& each) const {
     return each.sent >= time_.from && each.sent <= time_.until && is_between(each);
+  }
+
+  // A node that has not learned of its removal still answers the other nodes.
+  [[nodiscard]] bool has_answered() const {
+    return !is_client(host_) &&
+           std::ranges::any_of(run_.provenance->messages, [this](const auto& each) {
+             return is_in_question(each) && each.from == peer_ &&
+                    each.purpose != Purpose::membership && !each.is_dropped;
+           });
   }
 
   // A new disk stands in the way until its node is a member again, and has its data.
@@ -312,8 +324,12 @@ Links or_timeout(const Links& obstacles, const Links& timeout) {
   std::erase_if(out, [](const CauseLink& each) { return each.kind == Kind::slow_message; });
   if (has_kind(out, Kind::behind_repair) || has_kind(out, Kind::queued)) return obstacles;
   // A node that is paused or slow answers late too, but that is not the network's doing.
-  if (out.empty() || has_kind(out, Kind::delayed) || has_kind(out, Kind::outside))
+  if (out.empty() || has_kind(out, Kind::outside)) {
     append(out, timeout);
+  } else if (has_kind(out, Kind::delayed)) {
+    // Some of the measured messages are from before the fault, so the round trip is not known.
+    out.push_back({.kind = Kind::timeout_exceeded, .settings = timeout.front().settings});
+  }
   return out;
 }
 

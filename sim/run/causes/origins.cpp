@@ -19,8 +19,8 @@ NodeId first_node(const std::vector<Address>& hosts) {
 // An obstacle needs a link that says what it led to, whereas a decision speaks for itself.
 Links introduced(CauseLink heading, const Links& reasons) {
   constexpr Kind kDecisions[] = {
-      Kind::declared_down,      Kind::suspected,           Kind::evicted,
-      Kind::evicted_repeatedly, Kind::removed_by_operator, Kind::after_order};
+      Kind::declared_down,       Kind::suspected,   Kind::evicted, Kind::evicted_repeatedly,
+      Kind::removed_by_operator, Kind::after_order, Kind::promoted};
   if (reasons.empty() || std::ranges::count(kDecisions, reasons.front().kind) != 0) return reasons;
   return tree(std::move(heading), reasons);
 }
@@ -106,6 +106,8 @@ class OriginSearch {
       case Kind::accepted_old_repair:
       case Kind::replaced_by_repair:
         return late_hint();
+      case Kind::took_over:
+        return all_.size() == 1 ? last_order() : Links{};
       case Kind::copying:
         return reason_for_copy();
       case Kind::behind_repair:
@@ -340,7 +342,8 @@ class OriginSearch {
     if (out.size() == 1 && !out.front().steps.empty() && is_known(out.front().steps.front()))
       out.clear();
     out = introduced({.kind = Kind::lost_role, .hosts = link_.peers}, out);
-    if (link_.kind != Kind::deposed_reader) append(out, unsafe_election(run_, link_));
+    if (link_.kind != Kind::deposed_reader && !has_kind(out, Kind::promoted))
+      append(out, unsafe_election(run_, link_));
     const CitedSetting fence = replication_setting(run_.schedule.node, "fence", {"true"});
     if (link_.kind != Kind::lossy_failover && fence.value == "false")
       out.push_back({.kind = Kind::unfenced, .settings = {fence}});

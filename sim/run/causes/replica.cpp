@@ -26,8 +26,9 @@ bool outlasts(const Span& down, const Operation& write) {
          *down.until - *write.returned >= 10s;
 }
 
-Replica::Replica(const CausalLog& log, const Operation& write, NodeId node, Instant now)
-    : log_(log), write_(write), node_(node), now_(now) {
+Replica::Replica(const CausalLog& log, const Operation& write, NodeId node, Instant now,
+                 bool counts_siblings)
+    : log_(log), write_(write), node_(node), now_(now), counts_siblings_(counts_siblings) {
   const auto all = log.copies(write.key).find(node);
   if (all == log.copies(write.key).end()) return;
   const auto& its = all->second;
@@ -88,6 +89,7 @@ bool Replica::covers(const Copy& copy) const {
   return std::ranges::any_of(copy.writes, [&](RequestId id) {
     // In a counter or a set, another client's update replaces nothing.
     if (write_.kind > OperationKind::remove && id.client != write_.id.client) return false;
+    if (counts_siblings_) return id == write_.id || log_.world().seen_by(write_.id, id);
     return id == write_.id || log_.world().older(write_.id, id) ||
            (id.is_none() && copy.erased && write_.kind == OperationKind::remove);
   });
@@ -183,7 +185,15 @@ Links Replica::overwritten(const Noted& end) const {
   CauseLink change = link(Kind::stored_other, end.at, written.origin);
   const Links rule = preference(log_, write_, written.origin, false);
   if (is_opaque_) return tree(change, rule);
-  if (by_repair && has_leader_) return tree(link(Kind::reverted, end.at, written.origin));
+  if (by_repair && has_leader_) {
+    // It may undo several writes in one event.
+    const Copy& last =
+        *(std::ranges::upper_bound(copies_, end.event, {},
+                                   [](const Copy& each) { return each.cause.event; }) -
+          1);
+    return tree(last.writes.empty() ? link(Kind::undone, end.at)
+                                    : link(Kind::reverted, end.at, last.writes.front()));
+  }
   if (by_repair && log_.options().store.versions != VersionScheme::none &&
       log_.mechanism_at(node_, partition_, end.event) == "hook-copy") {
     change.kind = Kind::copied_over;

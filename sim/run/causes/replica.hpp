@@ -13,8 +13,10 @@ namespace rejoin::sim::why {
 
 class Replica {
  public:
-  // The log and the write must outlive it.
-  Replica(const CausalLog& log, const Operation& write, NodeId node, Instant now);
+  // The log and the write must outlive it. With `counts_siblings`, a later write replaces this one
+  // only if its writer had seen it.
+  Replica(const CausalLog& log, const Operation& write, NodeId node, Instant now,
+          bool counts_siblings = false);
 
   // Whether it has the write, or a newer one.
   [[nodiscard]] bool has() const { return !copies_.empty() && covers(copies_.back()); }
@@ -67,6 +69,7 @@ class Replica {
   const Operation& write_;
   NodeId node_;
   Instant now_;
+  bool counts_siblings_;
   PartitionId partition_ = log_.world().partition_of_key(write_.key);
   bool is_opaque_ = !log_.world().system().reports_internals;
   bool has_leader_ = write_.level == kUnstatedConsistency;

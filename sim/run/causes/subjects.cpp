@@ -50,6 +50,26 @@ std::vector<const Operation*> slow_operations(const Case& run, const std::string
   return out;
 }
 
+// An outage spans several operations, of which the last may only just have begun.
+const Operation* longest_wait(const Case& run, const Violation& outage, const Operation& last) {
+  const auto waited = [&](const Operation& each) {
+    return std::min(outage.at, each.returned.value_or(each.invoked + run.schedule.client.timeout)) -
+           each.invoked;
+  };
+  const auto partition = [&run](const Operation& each) {
+    return run.log == nullptr ? PartitionId() : run.log->world().partition_of_key(each.key);
+  };
+  const MonotonicTime since =
+      outage.at - Duration(parse_integer(outage.fields.at("outage_ns")).value_or(0));
+  const Operation* out = &last;
+  for (const Operation& each : run.record.history) {
+    if (each.invoked >= since && waited(each) > waited(*out) &&
+        changes_key(each.kind) == changes_key(last.kind) && partition(each) == partition(last))
+      out = &each;
+  }
+  return out;
+}
+
 // No failed operation explains that too many have succeeded.
 bool is_excess_of_successes(const Case& run, const std::string& metric) {
   const auto bound = run.schedule.expect.metrics.find(metric);
@@ -115,6 +135,8 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
     });
   } else {
     out.is_about_time = name.ends_with("-serves") || name == "last-reads-answered";
+    if (violation != nullptr && violation->fields.contains("outage_ns") && !all.empty())
+      all.insert(all.begin(), longest_wait(run, *violation, *all.front()));
   }
   return out;
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/invariants/raft_shadow.hpp"
 #include "sim/run/causes/analyses.hpp"
 
 namespace rejoin::sim::why {
@@ -183,19 +184,28 @@ Links leadership_of(const Case& run, const Wait& wait, Period time) {
   return out;
 }
 
-bool still_leads(const Case& run, NodeId node, MonotonicTime at) {
+bool still_leads(const Case& run, NodeId node, MonotonicTime at, GroupId group = kClusterGroup) {
   bool leads = false;
   for (const Noted& each : run.log->facts()) {
     if (each.at > at) break;
     if (each.node != node) continue;
     const auto* const won = std::get_if<fact::BecameLeader>(&each.fact);
     const auto* const lost = std::get_if<fact::LostLeadership>(&each.fact);
-    if (won != nullptr && won->group == kClusterGroup) leads = true;
-    if ((lost != nullptr && lost->group == kClusterGroup) ||
+    if (won != nullptr && won->group == group) leads = true;
+    if ((lost != nullptr && lost->group == group) ||
         is_any<fact::ProcessCrashed, fact::ProcessHalted>(each.fact))
       leads = false;
   }
-  return leads;
+  return leads && !has_kind(obstacles(run, host_of(node), {node}, {at - 1s, at}), Kind::paused);
+}
+
+// Whether a node that the request never needed has campaigned against a leader that kept its role.
+bool is_beside_the_point(const Case& run, const CauseLink& election, const Wait& redirect,
+                         MonotonicTime at) {
+  const NodeId candidate = node_of(election.hosts.front());
+  if (candidate == redirect.node || candidate == redirect.on.front()) return false;
+  if (!election.partition) return still_leads(run, leader_at(run, at), at);
+  return still_leads(run, redirect.on.front(), at, group_of_partition(*election.partition));
 }
 
 Links follow(const Case& run, const Wait& wait, Period time) {
@@ -218,8 +228,11 @@ Links follow(const Case& run, const Wait& wait, Period time) {
     append(below, follow(run, *next, time));
   }
   // If a fault explains the wait, only an election that has lasted adds to that.
-  const Links election =
+  Links election =
       leadership_of(run, wait, {reaches_fault(below) ? time.until : time.from, time.until});
+  if (wait.what == For::redirect && !election.empty() &&
+      is_beside_the_point(run, election.front(), wait, time.until))
+    election.clear();
   // A primary that is cut off campaigns in vain, but the others have a leader that could replace
   // it.
   const NodeId primary = wait.what == For::redirect ? wait.on.front() : wait.node;
@@ -270,7 +283,7 @@ std::vector<NodeId> silent_coordinators(const Case& run,
                                         MonotonicTime until) {
   std::set<NodeId> out;
   for (const Provenance::Message* sent : messages) {
-    const MonotonicTime due = sent->sent + run.schedule.client.try_timeout;
+    const MonotonicTime due = sent->sent + timeout_of(run.schedule.client).value;
     const auto is_answer = [&](const Provenance::Message* each) {
       return each->from == sent->to && each->sent >= sent->sent && each->ended < due &&
              !each->is_dropped;
@@ -286,12 +299,16 @@ std::vector<NodeId> silent_coordinators(const Case& run,
 Links of_tries(const Case& run, Address client, const std::vector<NodeId>& asked,
                std::vector<NodeId> silent, Period time) {
   const Timeout timeout = timeout_of(run.schedule.client);
-  std::erase_if(silent, [&](NodeId node) { return obstacles(run, client, {node}, time).empty(); });
+  // A short delay does not explain that a try timed out.
+  std::erase_if(silent, [&](NodeId node) {
+    return std::ranges::all_of(obstacles(run, client, {node}, time), [&](const CauseLink& each) {
+      return each.duration && *each.duration * 4 < timeout.value;
+    });
+  });
   const std::vector<NodeId>& nodes = silent.empty() ? asked : silent;
   Links out = or_timeout(obstacles(run, client, nodes, time),
                          short_timeout(run, client, nodes, time.until, timeout));
-  if (silent.empty() || has_kind(out, Kind::short_timeout) ||
-      run.schedule.client.timeout <= timeout.value)
+  if (silent.empty() || has_kind(out, Kind::short_timeout) || has_kind(out, Kind::timeout_exceeded))
     return out;
   const CitedSetting setting{
       timeout.setting, rejoin::to_text(timeout.value), {rejoin::to_text(timeout.value / 5)}};
@@ -399,14 +416,12 @@ Links of_operation(const Case& run, const Operation& operation, MonotonicTime sy
     if (!is_minor && (direct.empty() || !has_ended_early(run, wait, time)))
       chains.emplace(wait.what, follow(run, wait, time));
   }
-  const bool comes_first = chains.empty() || has_kind(direct, Kind::short_timeout);
+  const bool comes_first = chains.empty() || has_kind(direct, Kind::short_timeout) ||
+                           has_kind(direct, Kind::timeout_exceeded);
   chains.emplace_hint(comes_first ? chains.begin() : chains.end(),
                       comes_first ? For::replicas : For::expiry, std::move(direct));
-  auto best =
-      std::ranges::find_if(chains, [](const auto& each) { return reaches_fault(each.second); });
-  if (best == chains.end())
-    best = std::ranges::find_if(
-        chains, [&run](const auto& each) { return reaches_fault(with_origins(run, each.second)); });
+  const auto best = std::ranges::find_if(
+      chains, [&run](const auto& each) { return reaches_fault(with_origins(run, each.second)); });
   return tree(outcome_link(operation, time, asked.size()),
               (best == chains.end() ? chains.begin() : best)->second);
 }

@@ -166,12 +166,18 @@ Links of_read(const CausalLog& log, const Operation& read, const Operation& miss
   return without_repeated_sources(out);
 }
 
-Links of_owners(const CausalLog& log, const Operation& write, NodeId suspect, Instant now) {
+Links of_owners(const CausalLog& log, const Operation& write, const Violation& violation) {
+  const NodeId suspect = violation.node;
+  const Instant now{violation.at, violation.event};
+  const bool counts_siblings =
+      violation.code == "diverged" && tracks_causality(log.options().store.versions);
   constexpr std::size_t kNodesMax = 5;
   if (write.id.client.is_none()) return of_preloaded(log, write, suspect, now);
   if (Links out = lossy_failover(log, write, now); !out.empty()) return out;
   const PartitionId partition = log.world().partition_of_key(write.key);
-  const auto holds = [&](NodeId node) { return Replica(log, write, node, now).has(); };
+  const auto holds = [&](NodeId node) {
+    return Replica(log, write, node, now, counts_siblings).has();
+  };
   // No repair can bring a write that no member has.
   const bool is_held = std::ranges::any_of(log.copies(write.key), [&](const auto& each) {
     return holds(each.first) && !span_at(log.node(each.first).outside, now.at);
@@ -180,10 +186,11 @@ Links of_owners(const CausalLog& log, const Operation& write, NodeId suspect, In
   Links lacks;
   std::size_t count = 0;
   for (const auto& [id, node] : log.world().nodes()) {
-    const Replica replica(log, write, id, now);
+    const Replica replica(log, write, id, now, counts_siblings);
     const bool owns = log.maps().empty() ? log.world().map().owns(id, partition)
                                          : owned_at(log, id, partition, now.at);
     const bool matters = is_of_node ? id == suspect : replica.ever_had() || owns;
+    if (counts_siblings && span_at(log.node(id).down, now.at)) continue;  // It was not compared.
     // Holding nothing is as good as holding a delete.
     const bool is_behind =
         !replica.has() && (write.kind != OperationKind::remove || replica.has_record());
@@ -217,8 +224,7 @@ std::vector<CauseLink> why_read_missed(const CausalLog& log, const Operation& re
 std::vector<CauseLink> why_nodes_lack(const CausalLog& log, const Operation& write,
                                       const Violation& violation) {
   if (!log.world().shows_stores() || !changes_key(write.kind)) return {};
-  const why::Links reasons =
-      why::of_owners(log, write, violation.node, {violation.at, violation.event});
+  const why::Links reasons = why::of_owners(log, write, violation);
   if (reasons.empty()) return {};
   CauseLink first = why::opening(write);
   if (write.level == Consistency::one && log.world().system().has_levels)

@@ -366,6 +366,15 @@ timeline: [{ at: 2s, write: a }, { label: down, at: 5s, crash: primary(a), for: 
     def test_a_setting_that_played_no_part_is_not_blamed(self):
         self.check("forced-cluster", "node-5 became primary", "An operator", without="acks")
 
+    def test_an_outage_is_explained_by_an_operation_that_had_waited(self):
+        self.check("long-outage", "no answer within 2s", "whole in-sync set")
+
+    def test_a_short_delay_does_not_explain_a_timeout(self):
+        self.check("expired-request", "its clock showed", without="delayed")
+
+    def test_replicas_that_differ_in_a_sibling(self):
+        self.check("missing-sibling", "the message was lost", without="the last change")
+
     def test_an_unclean_election(self):
         self.check("unclean-election", "node-4 had been out of the in-sync set", "`unclean: true`",
                    "node-4 was down from 40.000s", without="durable")

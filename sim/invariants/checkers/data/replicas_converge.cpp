@@ -153,6 +153,7 @@ class ReplicasConverge final : public ReplicaInvariant {
     std::vector<RequestId> held;
     for (const NodeId node : nodes) {
       const ShadowRecord* const record = world.remembered(node, key);
+      if (record != nullptr && record->origins().size() > 1) return true;  // These are siblings.
       if (record != nullptr) std::ranges::copy(record->origins(), std::back_inserter(held));
     }
     return std::ranges::any_of(held, [&](RequestId a) {
