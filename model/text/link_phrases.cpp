@@ -143,8 +143,8 @@ constexpr LinkPhrase kAll[] = {
     {Kind::conflict_rule, "conflict-rule",
      "neither writer had read the other's value, and the conflict rule `{value}` chose that one"},
     {Kind::blind_delete, "blind-delete",
-     "{client} had not read the value, and with version vectors a delete replaces only what its "
-     "client has read or written"},
+     "{client} had not read the value[ since its last {name}], and with version vectors a delete "
+     "replaces only what its client has read or written"},
     {Kind::retried_write, "retried-write",
      "{client} sent {request} to {peers} at {at}, and retried it through {hosts} at {until}"},
     {Kind::retried_after_change, "retried-after-change",
@@ -284,8 +284,8 @@ constexpr LinkPhrase kAll[] = {
      ", and "},
     {Kind::undetected, "undetected", "{hosts} had not declared {peers} down[ by {at}]"},
     {Kind::too_few_checks, "too-few-checks",
-     "that takes {value} failed checks (`{setting}`), one every {duration}[, and {count} had "
-     "failed]"},
+     "that takes {value} failed checks (`{setting}`), at most one every {duration}[, and {count} "
+     "had failed]"},
     {Kind::checks_succeed, "checks-succeed", "its checks still succeeded"},
     {Kind::only_suspected, "only-suspected", "it had suspected it only since {at}"},
     {Kind::slow_detector, "slow-detector",

@@ -47,7 +47,7 @@ function encode(bytes) {
 
 /** As src/play/boot.ts reads it. */
 function packed(name, input) {
-  const flags = ['--check=crc32', '--lzma2=preset=9e,dict=4MiB,pb=0', '--threads=1'];
+  const flags = ['--check=crc32', '--lzma2=preset=9e,dict=4MiB,lc=4,pb=0', '--threads=1'];
   const text = encode(execFileSync('xz', flags, { input, maxBuffer: Infinity }));
   return `<script type="text/plain" id="packed-${name}">${text}</script>`;
 }

@@ -35,8 +35,8 @@ wasm_library(rejoin_reports reports cause/* diagram metric terminal/page run/fai
   run/transactions requests scope shell_word)
 wasm_library(rejoin_play sim/play *)
 # Small rather than fast, so that the page stays under 2 MB. Only the kernel is left out.
-foreach(library IN ITEMS explore faults history invariants model play protocols reports run scenario
-    systems)
+foreach(library IN ITEMS distributions explore faults history invariants model play protocols reports
+    run scenario systems)
   target_compile_options(rejoin_${library} PRIVATE -Oz)
 endforeach()
 set_source_files_properties(sim/scenario/yaml/yaml.cpp PROPERTIES COMPILE_OPTIONS -fexceptions)

@@ -278,6 +278,12 @@ Links obstacles(const Case& run, Address host, const std::vector<NodeId>& peers,
     if (each.links.empty() ||
         (reaches_fault(out) && each.links.front().state == LinkState::not_needed))
       continue;
+    // A slow host stands between itself and each of its peers.
+    const auto is_same_host = [&each](const CauseLink& known) {
+      return known.kind == Kind::slow_host && each.links.front().kind == known.kind &&
+             each.links.front().hosts == known.hosts;
+    };
+    if (std::ranges::any_of(out, is_same_host)) continue;
     if (!reaches_fault(each.links)) {
       if (!costliest) costliest = each.cost;
       if (each.cost != costliest || (reaches_fault(out) && 4 * each.cost < time.until - time.from))

@@ -189,6 +189,15 @@ Links nondetection(const Case& run, const HealthView& view) {
               .duration = options.interval,
               .count = opinion.failures,
               .settings = {failures, shorter_interval(options)}};
+    // A check that times out delays the next one.
+    const Duration failing = opinion.since - opinion.first_failure;
+    if (options.timeout > options.interval && opinion.failures > 1 &&
+        failing >= options.timeout * (opinion.failures - 1)) {
+      reason.duration = options.timeout;
+      reason.settings.back() = {"membership.timeout",
+                                rejoin::to_text(options.timeout),
+                                {rejoin::to_text(options.interval / 2)}};
+    }
   }
   return tree(view_link(Kind::undetected, view), tree(reason));
 }

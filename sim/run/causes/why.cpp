@@ -73,6 +73,8 @@ Links of_sibling(const CausalLog& log, const Operation& read, const Operation& m
   return tree({.kind = Kind::blind_delete,
                .at = missed.invoked,
                .request = cited(missed),
+               // A timeout ends the session, and the client forgets what it has read.
+               .name = missed.session == 0 ? "" : "timeout",
                .settings = {{.path = "client.read-first", .alternatives = {"true"}}}});
 }
 

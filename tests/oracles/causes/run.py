@@ -158,7 +158,8 @@ def examine(binary, offered, keep, is_brief, seed):
             check("steps in the table", re.search(rf"(?m)^  {step} ", table), step)
         times = [float(time) for time in re.findall(r"(?m)^  \S+(?: ends)? +(\d+\.\d{3})s  ", table)]
         check("tables in order", times == sorted(times), times)
-        for command in re.findall(rf"(?m)^(?:Next|More)[^:]*: +(.*{binary.name} .*)", done.stdout):
+        # An untried suggestion may have to simulate weeks.
+        for command in re.findall(rf"(?m)^(?:Next|More)(?![^:]*untried)[^:]*: +(.*{binary.name} .*)", done.stdout):
             followed = shell(binary, folder, command)
             check("commands", followed.returncode in (0, 1), (command, followed.stderr))
             if re.search(" --(set|sync) ", command):
