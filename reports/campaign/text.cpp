@@ -326,6 +326,9 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
   const std::size_t shown = std::min(entries.size(), std::max(blocks + lines, wanted));
   const std::size_t least = std::max<std::size_t>(wanted, 1);
   const std::size_t most = shown - std::min(shown, least) + 2;
+  // Causes are never cut, so they must not displace the next command either.
+  const bool keeps_next =
+      options.files == 1 && !entries.empty() && entries.front().problem.paragraphs > 1;
   // Give up the second block first, then the lines of fixed failures, and then the next command.
   return most_detailed(most, lines, options.width, [&](std::size_t detail) {
     // Among several files, the causes and one command stand in for the blocks.
@@ -338,7 +341,7 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
     const std::size_t whole = detail == most ? blocks : std::min<std::size_t>(blocks, 1);
     const std::size_t count = std::min(std::max(least + detail - 1, least), shown);
     return verdict + campaign_report::entries_text(entries, whole, count, options) +
-           (detail == 0 ? "" : next);
+           (detail == 0 && !keeps_next ? "" : next);
   });
 }
 

@@ -56,6 +56,12 @@ why::Case case_of(const Schedule& schedule, const RunRecord& record,
 
 void store_cause(const std::string& key, FailureCause cause, RunRecord& record) {
   record.causes[key] = cause_text(cause);
+  // The read that showed the failure gets the same links, which go further back than its own.
+  for (ReadRecord& read : record.reads) {
+    if (read.stale && why::cited(read.operation) == cause.symptom.request &&
+        cause.links.size() > 1 && cause.links.front().kind == LinkKind::write)
+      read.why = cause_text({.links = cause.links});
+  }
   record.cause_details[key] = std::move(cause);
 }
 

@@ -53,7 +53,7 @@ timeline: [write: key-1, { at: 5s, promote: node-3 }, { at: 10s, promote: node-2
     def test_the_failover_is_not_blamed_on_another_fault(self):
         settings = ("timeline.manual.promote=node-1", "expect.metrics.failovers={at-most: 0}")
         text = " ".join(rejoin(*self.run_words(BEHIND, settings)).stdout.split())
-        self.assertIn("the cause: step manual (an operator promotes node-1)", text)
+        self.assertIn("An operator had promoted node-1 (step manual). Reruns confirm the cause: step manual.", text)
 
     def test_strategies_that_appoint_nobody_are_rejected(self):
         for replicate in ("quorum", "raft", "{ primary: { acks: majority } }"):

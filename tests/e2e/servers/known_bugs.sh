@@ -19,7 +19,7 @@ search() { # PATTERN TIME SCENARIO ARGUMENT...
   rm -rf results
   time {
     "$rejoin" fuzz "$source/$3.yaml" -x -j 1 --no-shrink --runs 10000 --max-time "$2" "${@:4}" > report.txt 2>&1
-    grep -E -A 1 '^[A-Z]{4,} |^  [a-z-]+: ' report.txt
+    grep -E -A 1 '^[A-Z]{4,} |^  [A-Za-z -]+: ' report.txt
   }
   grep -qE "$1" report.txt || { cat report.txt && failed=1; }
 }
