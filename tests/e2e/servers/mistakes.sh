@@ -46,7 +46,7 @@ enumerated() { # SEED
     "$rejoin" "${space[@]}" --set 'cluster.system.program=./store -file {data}/log -late=false' > all.txt 2>&1
     grep -q '^PASS' all.txt || fail 'early-ack: it does not pass without its mistake' all.txt
     "$rejoin" "${space[@]}" > all.txt 2>&1
-    grep -q '^  Not linearizable: ' all.txt && return
+    grep -q '^  linearizable: ' all.txt && return
     grep -q '^PASS' all.txt || fail 'early-ack: another failure than planted' all.txt
     echo "early-ack: no crash lost a write with seed $seed; trying another seed"
   done
