@@ -17,6 +17,6 @@ search() { # MISTAKE SEEDS EXPECTED
 
 search none 10 '^PASS'
 for mistake in no-write-back no-sync no-majority no-tie-break; do
-  search "$mistake" 100 '^  (linearizable|acknowledged-writes-survive): '
+  search "$mistake" 100 '^  (Not linearizable|acknowledged-writes-survive): '
 done
 search waits-for-all 100 '^  majority-serves: '
