@@ -29,18 +29,18 @@ function bundle(file, options = {}) {
   return outputFiles[0].text;
 }
 
-/** 85 printable characters from `!` on, without `<`, which could end the element. */
-const DIGITS = Array.from({ length: 86 }, (_, n) => String.fromCharCode(33 + n)).filter(
-  (digit) => digit !== '<',
+/** 91 printable characters from `!` on, without `<`, which could end the element, and `{`. */
+const DIGITS = Array.from({ length: 93 }, (_, n) => String.fromCharCode(33 + n)).filter(
+  (digit) => !'<{'.includes(digit),
 );
 
-/** Base 85: four bytes as five digits, lowest first. */
+/** Base 91: 13 bits as two digits, lowest first. */
 function encode(bytes) {
+  const padded = Buffer.concat([bytes, Buffer.alloc(2)]);
   let text = '';
-  // The length of an xz stream is a multiple of four.
-  for (let at = 0; at < bytes.length; at += 4) {
-    let group = bytes.readUInt32LE(at);
-    for (let n = 0; n < 5; ++n, group = Math.floor(group / 85)) text += DIGITS[group % 85];
+  for (let bit = 0; bit < 8 * bytes.length; bit += 13) {
+    const group = (padded.readUIntLE(bit >> 3, 3) >> (bit & 7)) & 8191;
+    text += DIGITS[group % 91] + DIGITS[Math.floor(group / 91)];
   }
   return text;
 }
