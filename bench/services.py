@@ -87,7 +87,7 @@ def old_scenarios(rejoin: str, work: Path) -> dict[str, str]:
     return {"logkv": logkv, "shardkv": shardkv}
 
 
-def search(rejoin: str, service: str, scenario: str, bug: str, folder: Path) -> Search:
+def search(rejoin: str, service: str, scenario: str, bug: str, folder: Path, *flags: str) -> Search:
     """Without a bug, it runs 30 seeds."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir()
@@ -96,7 +96,7 @@ def search(rejoin: str, service: str, scenario: str, bug: str, folder: Path) -> 
     (folder / "scenario.yaml").write_text(scenario.replace(f"./{service}", f"./{service}{flag}"))
     # The flag counts real time, which is a little more.
     limit = ["-x", "--max-time", f"{SECONDS_MAX + 10}s"] if bug else ["--runs", "30"]
-    output, seconds = run([rejoin, "fuzz", "scenario.yaml", "-j", "1", "--no-shrink", *limit], folder)
+    output, seconds = run([rejoin, "fuzz", "scenario.yaml", "-j", "1", "--no-shrink", *limit, *flags], folder)
     verdict = re.search(r"^(PASS|FAIL) .*? of (\d+) seed", output, re.MULTILINE | re.DOTALL)
     if verdict is None:
         sys.exit(f"the search in {folder} neither passed nor failed:\n{output}")
@@ -106,7 +106,7 @@ def search(rejoin: str, service: str, scenario: str, bug: str, folder: Path) -> 
 def shrink(rejoin: str, folder: Path) -> str:
     """Shrinks the first failure that the search reported, with the default budget."""
     saved = re.findall(r"results/\S+\.yaml", (folder / "fuzz.txt").read_text())[0]
-    _, seconds = run([rejoin, "shrink", saved, "-j", "1", "--save", "shrunk.yaml"], folder)
+    _, seconds = run([rejoin, "shrink", saved, "-j", "1", "--reseeds=0", "--save", "shrunk.yaml"], folder)
     before, after = ((folder / name).read_text().count("label: ") for name in (saved, "shrunk.yaml"))
     return f"{before} to {after} steps ({seconds:.0f} s)"
 
@@ -121,7 +121,7 @@ def measure(new: str, old: str | None, pattern: str, shrinks: bool, work: Path, 
 
     def trial(name: str) -> None:
         service, bug = name.removesuffix("none").split(".")
-        result = search(new, service, scenarios[service], bug, work / name)
+        result = search(new, service, scenarios[service], bug, work / name, "--reseeds=0")
         line = f"{name}: {result}" if bug else \
             f"{name}: {'FAIL' if result.has_failed else 'PASS'} ({result.seeds} seeds, {result.seconds:.0f} s)"
         if shrinks and result.is_found:

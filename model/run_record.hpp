@@ -26,6 +26,7 @@
 namespace rejoin {
 
 struct MeasuredTable;  // model/measurement.hpp
+struct ValueTrace;     // model/records/value_trace.hpp
 
 enum class Verdict : std::uint8_t {
   pass,
@@ -237,6 +238,8 @@ struct RunRecord {
   std::map<std::string, FailureCause> cause_details{};
   // The invariant for which a search saved the scenario file, if one did. Reports put it first.
   std::string saved_for{};
+  // This is null unless the run of an external system was traced.
+  std::shared_ptr<const ValueTrace> values{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

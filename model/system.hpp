@@ -180,6 +180,19 @@ class Replica {
   virtual void on_killed() {}
 };
 
+// The transport's part in a message of a system with its own network stack.
+struct PacketInfo {
+  std::size_t data_offset = 0;  // The body has a program's bytes from here on.
+  std::string request{};        // the name of the request that those bytes begin, if they do
+  bool is_segment = false;      // The rest describes this segment of a TCP connection.
+  std::uint16_t from_port = 0;
+  std::uint16_t to_port = 0;
+  std::uint64_t sequence = 0;
+  bool opens = false;
+  bool closes = false;
+  bool resets = false;
+};
+
 struct SystemSpec {
   std::string_view name;
   std::string_view help;            // one line
@@ -220,6 +233,8 @@ struct SystemSpec {
   std::string (*describe_message)(std::string_view body) = nullptr;
   // Null means the defaults. The parameters may be incomplete or invalid.
   Capabilities (*capabilities)(const SystemOptions& options) = nullptr;
+  // For the search for values. None if the body is not one of its packets.
+  std::optional<PacketInfo> (*inspect_packet)(std::string_view body) = nullptr;
 };
 
 using Systems = Registry<SystemSpec>;

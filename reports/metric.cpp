@@ -37,6 +37,7 @@ std::string metric_words(const std::string& metric) {
       {"redundant_after_ns", "time to full redundancy"},
       {"repair_latency_p99_ns", "p99 latency during repair"},
       {"retained_peak_bytes", "peak hint or log storage"},
+      {"idle_bytes_per_s", "idle bytes a second"},
       {"min_copies", "fewest copies"}};
   if (const auto named = kNames.find(metric); named != kNames.end()) return named->second;
   std::string out = metric;

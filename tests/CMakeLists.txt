@@ -62,6 +62,7 @@ rejoin_suite(schema FOLDERS sim/scenario/schema TIER extended
   PACKAGES libvalijson-dev)
 rejoin_suite(explore FOLDERS reports e2e/exponents sim/play sim/explore sim/explore/campaign
     sim/explore/compare sim/explore/enumerate sim/explore/explain sim/explore/fuzz sim/explore/shrink
+    sim/explore/values
   LINK rejoin_play rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE}
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
 rejoin_suite(metamorphic MERGE_INTO explore FOLDERS oracles/metamorphic
@@ -262,6 +263,12 @@ if(REJOIN_REAL)
     rejoin_test("e2e/servers: sharding, ${subject}" TIER extended TARGETS rejoin
       COMMAND python3 -B ${here}/e2e/servers/sharding_${subject}.py ${rejoin})
   endforeach()
+  rejoin_test("e2e/servers: values, the path of a write" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Paths)
+  rejoin_test("e2e/servers: values, encodings, moments, repairs and fixes" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Encodings Moments Repairs Matrix Fixes)
+  rejoin_test("e2e/servers: values, the cost of a repair agrees with a service's counters" TIER extended
+    TARGETS rejoin PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Accuracy)
   rejoin_test("e2e/servers: crash reports of Python, and rejected responses" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/crash_reports.py ${rejoin} Python Responses)
   rejoin_test("e2e/servers: crash reports of other runtimes" TIER extended TARGETS rejoin

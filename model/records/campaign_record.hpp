@@ -52,6 +52,15 @@ struct ReplayedFailure {
   bool is_outdated = false;
   bool was_undecided = false;  // it was saved for the verdict UNKNOWN
   ReportedCause cause{};
+
+  // The file of an external system passed, so its reseeded runs were repeated.
+  struct Reseeded {
+    std::uint32_t runs = 0;
+    std::uint32_t failed_before = 0;
+    std::uint32_t failed_now = 0;
+    bool is_weak = false;  // None fails, but that does not show a fix.
+  };
+  std::optional<Reseeded> reseeded{};
 };
 
 // A saved failure that was not run, because it was found under other settings.

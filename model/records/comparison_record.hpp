@@ -123,6 +123,7 @@ struct VariedPath {
   // By strategy whether it has that; empty: all have. One that does not is the same in each cell.
   std::vector<bool> had_by{};
   bool is_from_file = false;  // one of its `conditions`
+  bool is_choice = false;     // Its values are variants of a system, and so candidates.
 
   [[nodiscard]] bool is_had_by(std::size_t strategy) const {
     return had_by.empty() || had_by[strategy];

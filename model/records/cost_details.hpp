@@ -36,11 +36,18 @@ struct CostDetails {
   std::int64_t undeleted_keys = 0;
   bool is_repaired_by_pass = false;  // the last stale copy had to wait for a periodic pass
   std::string dropped_tombstones{};  // `tombstones are kept for 1m; the outage is 4m`
+  // The period that `recovery_bytes` covers.
+  MonotonicTime recovery_from{};
+  MonotonicTime recovery_until{};
+  std::int64_t bytes_after_recovery = 0;            // above the idle rate, until the load goes on
+  bool has_hidden_values = false;                   // Its ledger may count values as overhead.
+  std::map<std::string, std::string> unmeasured{};  // why a metric has no value, as a clause
 
   friend bool operator==(const CostDetails&, const CostDetails&) = default;
   REJOIN_FIELDS(latencies_with_failures, without_passes, dropped_hints, needless_repair,
                 missed_rate, held_up_operations, has_blocked_clients, time_error, ledgers,
-                unrepaired_keys, undeleted_keys, is_repaired_by_pass, dropped_tombstones)
+                unrepaired_keys, undeleted_keys, is_repaired_by_pass, dropped_tombstones,
+                recovery_from, recovery_until, bytes_after_recovery, has_hidden_values, unmeasured)
 };
 
 }  // namespace rejoin

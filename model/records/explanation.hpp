@@ -13,6 +13,7 @@
 
 #include "model/fields.hpp"
 #include "model/records/cause.hpp"
+#include "model/records/value_trace.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -78,7 +79,9 @@ struct Explanation {
   struct Link {
     MonotonicTime at{};
     std::uint64_t event = 0;
-    std::string kind{};  // fault, client, message, lost, write, state, evidence, violation
+    // One of fault, client, message, lost, write, state, evidence and violation. Reports add the
+    // kinds moment, copy and log for `moments`.
+    std::string kind{};
     std::string says{};
     bool is_repeated = false;  // Another link reports this lost message, and gives the reason.
     REJOIN_FIELDS(at, event, kind, says, is_repeated)
@@ -89,6 +92,34 @@ struct Explanation {
     std::string summary{};      // may be empty
     FailureCause cause{};       // from which `summary` was written
     REJOIN_FIELDS(links, omitted, summary, cause)
+  };
+
+  // A node's answer to a direct read was `before` at `from`, and `after` at `until`.
+  struct Moment {
+    NodeId node;
+    MonotonicTime from{};
+    MonotonicTime until{};
+    CopyAnswer before{};
+    CopyAnswer after{};
+    bool is_current = false;  // `after` is the write, or something newer.
+    bool is_main = false;     // It is one of the few that say most about the failure.
+    bool is_change = true;    // Otherwise the node lacked the write for all that time.
+    // If `before` is no answer, this is the last one that the node gave.
+    CopyAnswer last_answer{};
+    std::optional<MonotonicTime> last_answer_at{};
+    std::vector<LogLine> lines{};  // of a main moment
+  };
+  struct Moments {
+    static constexpr Duration kResolution = std::chrono::milliseconds(10);
+
+    Key key{};
+    RequestId write{};
+    MonotonicTime first_at{};  // when the write was acknowledged, or else sent
+    std::vector<NodeId> first_holders{};
+    std::vector<Moment> all{};  // in the order of time
+    std::uint32_t probes = 0;
+    bool is_cut_short = false;      // by the limit on time
+    bool may_be_forwarded = false;  // The system has no request for a node's own copy.
   };
 
   // One thing as both runs have it, in lines.
@@ -132,6 +163,7 @@ struct Explanation {
 
   Chain chain{};
   std::optional<Twin> twin{};
+  std::optional<Moments> moments{};  // only of an external system
 
   std::vector<std::string> notes{};  // limits of this explanation, in sentences
   std::uint64_t runs = 0;

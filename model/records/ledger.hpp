@@ -40,4 +40,9 @@ inline constexpr LedgerPart kLedgerParts[] = {
     {"overhead", "overhead", &Ledger::overhead},
     {"client_operations", "client operations", &Ledger::service}};
 
+// The ledger of `recovery_bytes` has only these parts, because it is also made from outside.
+inline constexpr LedgerPart kRecoveryParts[] = {{"needed_data", "values lacked", &Ledger::needed},
+                                                {"needless_data", "values had", &Ledger::needless},
+                                                {"overhead", "the rest", &Ledger::overhead}};
+
 }  // namespace rejoin

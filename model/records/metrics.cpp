@@ -31,8 +31,8 @@ const std::vector<MetricSpec>& metric_specs() {
        "messages sent for Raft and followers' polls", MetricOf::builtin,
        "the size of the messages, or whether they arrived"},
       {"converged_after_ns", nanoseconds, Scaling::same, less,
-       "time from the last start or end of a fault to the last repair write; never if replicas "
-       "differ at the end",
+       "time from the last start or end of a fault to the last repair write, or in an external "
+       "system until direct reads agree; never if replicas differ at the end",
        MetricOf::builtin,
        "how long replicas differed before the last fault, or differences in concurrent or "
        "unacknowledged writes"},
@@ -100,6 +100,9 @@ const std::vector<MetricSpec>& metric_specs() {
       {"hooks_without_source", number, Scaling::same, neither,
        "partition-change hooks that had no node to copy from", MetricOf::builtin,
        "sources that had stale data"},
+      {"idle_bytes_per_s", bytes, Scaling::traffic, less,
+       "bytes per second between nodes while no client is active and nothing needs repair",
+       MetricOf::recovery, "periodic work whose period is longer than the pause in the load"},
       {"load_deviation_ppm", share, Scaling::same, less,
        "standard deviation of the members' replicas from their fair shares at the end, in "
        "millionths",
@@ -168,6 +171,10 @@ const std::vector<MetricSpec>& metric_specs() {
       {"rebalances_refused", number, Scaling::same, neither,
        "new partition maps rejected for lack of nodes", MetricOf::builtin,
        "maps that were never proposed for lack of a leader"},
+      {"recovery_bytes", bytes, Scaling::traffic, less,
+       "bytes between nodes from the end of the last fault until convergence, less the idle rate "
+       "over that time; it needs a pause in the load",
+       MetricOf::recovery, "repairs during the fault, or needless ones after convergence"},
       {"redundant_after_ns", nanoseconds, Scaling::same, less,
        "longest time from a crash, restart or end of a fault until every partition has all its "
        "copies and they have caught up; never if a copy is lacking at the end",

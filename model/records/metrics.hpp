@@ -18,6 +18,7 @@ enum class MetricOf : std::uint8_t {
   builtin,   // the built-in node
   workload,  // a model or a protocol that measures it; other runs lack the metric
   cost,      // the built-in node in a comparison, with `preload`, or if `expect` names it
+  recovery,  // like `cost`, and also an external system with `limits.measure-repair`
 };
 
 // How a run on a sample of the keys estimates the metric for all of them (sim/run/scaling).

@@ -255,6 +255,7 @@ class SentenceWriter {
     if (name == "down") return downtime_text(link);
     if (name == "duration" || name == "longest")
       return to_rounded_text(link.duration.value_or(0ns));
+    if (name == "gap") return link.duration ? to_rounded_text(*link.duration) : "";
     if (name == "partition" || name == "group")
       return link.partition ? to_name(*link.partition) : "the cluster";
     if (name == "count") return link.count == 0 ? "" : grouped(link.count);
@@ -277,7 +278,8 @@ class SentenceWriter {
     if (request.id != write_->id)
       return "the newer " + noun_of(request) + " " + to_name(request.id);
     if (sentences_ == write_sentence_) return "it";
-    const bool is_capital = starts_sentence_ && clause.pattern().starts_with("{write}");
+    const bool is_capital = starts_sentence_ && (clause.pattern().starts_with("{write}") ||
+                                                 clause.pattern().starts_with(". {write}"));
     return (is_capital ? "The " : "the ") + noun_of(request);
   }
 

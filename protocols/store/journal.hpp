@@ -107,7 +107,7 @@ class Journal {
   bool snapshot_found_ = false;
   Snapshot snapshot_ = Snapshot::none;
   std::uint64_t snapshot_covers_ = 0;
-  std::vector<LogEntry> tail_;  // newer than the snapshot under way: the log to be
+  std::vector<LogEntry> tail_;        // newer than the snapshot under way: the log to be
   std::uint64_t snapshot_bytes_ = 0;  // of the last one that this process wrote
   wal::TailCheck tail_check_;
 };

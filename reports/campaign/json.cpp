@@ -48,11 +48,18 @@ Json record_json(const CampaignRecord& record) {
                                 {"shrunk_to", group.shrunk_to},
                                 {"reproduce", group.reproduce}});
   };
+  const auto reseeded_json = [](const ReplayedFailure& each) {
+    if (!each.reseeded) return Json();
+    return Json{{"runs", each.reseeded->runs},
+                {"failed_before", each.reseeded->failed_before},
+                {"failed_now", each.reseeded->failed_now}};
+  };
   const auto replayed_json = [&](const ReplayedFailure& each) {
     return with_details(each, {{"signature", each.slug},
                                {"file", each.file},
                                {"outcome", outcome_name(each.outcome)},
                                {"outdated", each.is_outdated},
+                               {"reseeded", reseeded_json(each)},
                                {"says", each.says},
                                {"shrunk_to", each.shrunk_to},
                                {"reproduce", each.reproduce}});

@@ -80,6 +80,11 @@ Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {
   if (saved.was_undecided && saved.outcome == Replay::mended) title = "is no longer undecided";
   if (saved.was_undecided && saved.outcome == Replay::differs) title = "now fails";
   if (saved.is_outdated) title = "passes, but under another simulation version: search again";
+  if (saved.reseeded && !saved.is_outdated) {
+    title += fmt::format(" ({} of {} reseeded runs, {} when saved{})", saved.reseeded->failed_now,
+                         saved.reseeded->runs, saved.reseeded->failed_before,
+                         saved.reseeded->is_weak ? ": no proof of a fix" : "");
+  }
   return with_block(
       {"saved: " + saved.slug, saved.file, title, title, saved.says, {}}, record, saved.slug,
       saved.cause,

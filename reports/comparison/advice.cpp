@@ -300,6 +300,7 @@ Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
                                           : record.goal.maximizes ? "value"
                                                                   : "cost",
                                           Align::right}});
+  if (ranks_by_recovery(record)) out.columns.push_back({"idle", Align::right});
   for (const advice::Harm& harm : advice::kHarms) out.columns.push_back({harm.title, Align::right});
   out.columns.insert(out.columns.end(), {{"guarantees"}, {"result"}});
   const std::size_t seeds = advice::shared_seeds(record);
@@ -309,6 +310,7 @@ Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
       if (!paths.empty()) row.push_back({advice::condition_words(condition)});
       row.push_back({each.name, each.rank <= CandidateRank::tied ? Paint::good : Paint::plain});
       row.push_back({each.cost ? value_text(record.goal.minimize, each.cost) : "not measured"});
+      if (ranks_by_recovery(record)) row.push_back(idle_cell(record, each));
       for (const advice::Harm& harm : advice::kHarms) {
         const std::int64_t most = advice::worst_count(record, each, harm, seeds);
         row.push_back({most < 0 ? "-" : grouped(most), most > 0 ? Paint::warn : Paint::plain});

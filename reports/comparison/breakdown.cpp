@@ -24,12 +24,21 @@ std::string name_in_condition(const Recommendation& condition, const RankedCandi
   return candidate.name + (condition.values.empty() ? "" : ", " + join(condition.values, "/"));
 }
 
+Cell idle_cell(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  MetricValues rates;
+  for (const RankedCandidate& part : candidate.parts()) {
+    if (const auto rate = typical_value(record, part, "idle_bytes_per_s")) rates.push_back(rate);
+  }
+  return {rates.empty() ? "-" : value_text("bytes", mean_of(rates)) + "/s", Paint::dim};
+}
+
 Table matrix_table(const ComparisonRecord& record) {
   const Recommendations& all = record.recommendations;
   if (all.incidents.empty()) return {};
   Table out{.columns = {{"candidate"}}};
   for (const std::string& name : all.incidents) out.columns.push_back({name});
   out.columns.push_back({record.goal.maximizes ? "value" : "cost", Align::right});
+  if (ranks_by_recovery(record)) out.columns.push_back({"idle", Align::right});
   for (const Recommendation& condition : all.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
       std::vector<Cell>& row = out.rows.emplace_back();
@@ -39,6 +48,7 @@ Table matrix_table(const ComparisonRecord& record) {
         row.push_back({harm_words(record, result), result.defeat ? Paint::warn : Paint::plain});
       row.push_back({value_text(record.goal.minimize, each.cost),
                      each.rank == CandidateRank::disqualified ? Paint::dim : Paint::plain});
+      if (ranks_by_recovery(record)) row.push_back(idle_cell(record, each));
     }
   }
   return out;
@@ -70,7 +80,10 @@ Table ledger_table(const ComparisonRecord& record) {
   }
   const bool has_service =
       std::ranges::any_of(ledgers, [](const auto& each) { return each.second.service != 0; });
-  const auto parts = std::span(kLedgerParts).first(std::size(kLedgerParts) - (has_service ? 0 : 1));
+  const auto parts =
+      ranks_by_recovery(record)
+          ? std::span<const LedgerPart>(kRecoveryParts)
+          : std::span(kLedgerParts).first(std::size(kLedgerParts) - (has_service ? 0 : 1));
   Table out{.columns = {{"candidate"}}};
   for (const LedgerPart& part : parts) out.columns.push_back({part.title, Align::right});
   out.columns.push_back({"total", Align::right});
@@ -84,6 +97,18 @@ Table ledger_table(const ComparisonRecord& record) {
 
 std::string ledger_title(const ComparisonRecord& record) {
   return "Ledger of " + metric_words(ledger_metric(record));
+}
+
+std::string ledger_caveat(const ComparisonRecord& record) {
+  std::vector<std::string> names;
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    const auto hides = [](const ComparedRun& run) { return run.details.has_hidden_values; };
+    if (std::ranges::any_of(runs_of(record, s, {}), hides)) names.push_back(record.strategies[s]);
+  }
+  if (names.empty() || !ranks_by_recovery(record)) return {};
+  return "Some values of " + join_words(names) +
+         " were not seen in messages, which may be compressed or encrypted. They count as the "
+         "rest.";
 }
 
 Table traffic_table(const ComparisonRecord& record) {

@@ -12,6 +12,12 @@ namespace rejoin::reports {
 [[nodiscard]] std::string name_in_condition(const Recommendation& condition,
                                             const RankedCandidate& candidate);
 
+[[nodiscard]] inline bool ranks_by_recovery(const ComparisonRecord& record) {
+  return record.goal.minimize == "recovery_bytes";
+}
+// The idle rate, which belongs next to that cost.
+[[nodiscard]] Cell idle_cell(const ComparisonRecord& record, const RankedCandidate& candidate);
+
 // A row for each candidate, with its result in each incident. It has no rows without incidents.
 [[nodiscard]] Table matrix_table(const ComparisonRecord& record);
 [[nodiscard]] std::string matrix_caption(const ComparisonRecord& record);
@@ -22,6 +28,8 @@ namespace rejoin::reports {
 // These have no row for a candidate whose traffic was not measured.
 [[nodiscard]] Table ledger_table(const ComparisonRecord& record);
 [[nodiscard]] std::string ledger_title(const ComparisonRecord& record);
+// Empty unless the ledger could not see all values.
+[[nodiscard]] std::string ledger_caveat(const ComparisonRecord& record);
 [[nodiscard]] Table traffic_table(const ComparisonRecord& record);
 
 }  // namespace rejoin::reports

@@ -191,6 +191,7 @@ std::vector<std::string> main_metrics(const ComparisonRecord& record) {
     const auto add = [&out](const std::string& name) {
       if (!is_any_of(name, out)) out.push_back(name);
     };
+    if (record.goal.minimize == "recovery_bytes") add("idle_bytes_per_s");
     for (const Requirement& each : record.goal.require) add(each.metric);
     if (compares_systems(record)) {
       std::ranges::for_each(kServiceMetrics, add);
@@ -199,7 +200,16 @@ std::vector<std::string> main_metrics(const ComparisonRecord& record) {
     }
     return out;
   }
-  if (compares_systems(record)) return {std::begin(kServiceMetrics), std::end(kServiceMetrics)};
+  if (compares_systems(record)) {
+    std::vector<std::string> out(std::begin(kServiceMetrics), std::end(kServiceMetrics));
+    // They are measured if the scenario checks that the replicas converge.
+    const auto has_recovery = [](const ComparedRun& run) {
+      return run.metrics.contains("recovery_bytes");
+    };
+    if (std::ranges::any_of(record.runs, has_recovery))
+      out.insert(out.begin() + 1, {"recovery_bytes", "idle_bytes_per_s", "converged_after_ns"});
+    return out;
+  }
   const auto varies = [&record](std::string_view prefix) {
     return std::ranges::any_of(record.vary, [prefix](const VariedPath& each) {
       return normal_name(each.path).starts_with(prefix);

@@ -70,6 +70,12 @@ std::string largest_part(const ComparisonRecord& record, const RankedCandidate& 
       kLedgerParts, {}, [&excess](const LedgerPart& each) { return excess.*each.bytes; });
   if (excess.*part.bytes == 0) return {};
   if (part.bytes == &Ledger::service) return "client operations take more traffic";
+  if (record.goal.minimize == "recovery_bytes") {
+    return "it spends " + value_text("bytes", (*own).*part.bytes) +
+           (part.bytes == &Ledger::needed     ? " on values that the receiver lacked"
+            : part.bytes == &Ledger::needless ? " on values that the receiver had"
+                                              : " on other bytes than values");
+  }
   std::string out = "it spends " + value_text("bytes", (*own).*part.bytes) + " on " + part.title;
   const auto copies =
       static_cast<std::uint64_t>(typical_value(record, candidate, "full_copies").value_or(0));
@@ -151,6 +157,14 @@ std::string harm_words(const ComparisonRecord& record, const RankedCandidate& re
   };
   const bool is_above = defeat.kind == Defeat::Kind::above_limit;
   const bool is_loss = is_above && defeat.subject == "lost_writes";
+  // Each check of an external system counts as its guarantee, and comes before the goal.
+  if (defeat.kind == Defeat::Kind::violation && !run.metrics.contains("repair_bytes")) {
+    const std::int64_t lost = metric_of(run, "lost_writes").value_or(0);
+    if (defeats::only_deletes_are_undone(run)) return "deleted keys return";
+    if (lost != 0) return count(lost, "write") + " lost";
+    if (run.details.unrepaired_keys != 0)
+      return count(run.details.unrepaired_keys, "key") + " never repaired";
+  }
   if (waits_for_pass(defeat, run)) return "next pass too late";
   if (is_above && defeat.subject == "failed_operations")
     return count(defeat.value, "operation") + " not served";

@@ -333,6 +333,10 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
         disqualified[each.strategy].push_back(part.cell);
     }
   }
+  std::vector<std::string> warnings = advice_warnings(record);
+  for (std::string& each : unmeasured_sentences(record)) warnings.push_back(std::move(each));
+  if (std::string caveat = ledger_caveat(record); !caveat.empty())
+    warnings.push_back(std::move(caveat));
   return {{"goal", goal_sentence(record.goal)},
           {"answer", advice_sentence(record)},
           {"heads", array_of(table.columns, &Table::Column::title)},
@@ -351,7 +355,7 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
           {"matrix_caption", matrix_caption(record)},
           {"ledger_title", ledger_title(record)},
           {"whys", why_sentences(record, /*once=*/false)},
-          {"warnings", advice_warnings(record)},
+          {"warnings", warnings},
           {"traffic", page_traffic(record)},
           {"path_words",
            array_of(record.vary, [](const VariedPath& each) { return condition_name(each.path); })},
@@ -401,6 +405,7 @@ std::string comparison_json(const ComparisonRecord& record, const Analysis& anal
   out["scale"] = record.scale;
   out["goal"] = all.conditions.empty() ? Json() : docs::goal_json(record.goal);
   out["ledger_metric"] = ledger_metric(record);
+  out["unmeasured"] = unmeasured_sentences(record);
   out["recommendations"] = docs::recommendations_json(record, all);
   return dumped(out, 1) + "\n";
 }

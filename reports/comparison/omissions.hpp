@@ -17,4 +17,7 @@ namespace rejoin::reports {
 // strategies or configurations rule out. Those had an easier test than the others.
 [[nodiscard]] std::vector<std::string> comparison_omissions(const ComparisonRecord& record);
 
+// Returns a sentence for each reason why a metric that the report shows has no value in some runs.
+[[nodiscard]] std::vector<std::string> unmeasured_sentences(const ComparisonRecord& record);
+
 }  // namespace rejoin::reports

@@ -109,8 +109,11 @@ struct ComparisonSections {
     for (std::string& sentence : why_sentences(record, /*once=*/false))
       note(std::move(sentence), Paint::plain);
     warn(advice_warnings(record));
-    if (Table ledger = ledger_table(record); !ledger.rows.empty())
+    if (Table ledger = ledger_table(record); !ledger.rows.empty()) {
       add(ledger_title(record), std::move(ledger));
+      if (std::string caveat = ledger_caveat(record); !caveat.empty())
+        note(std::move(caveat), Paint::warn);
+    }
     if (!record.goal.is_asked) return;
     add("Candidates", candidates_table(record, analysis, all.conditions));
     note(candidates_caption(record), Paint::dim);

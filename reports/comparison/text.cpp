@@ -35,6 +35,7 @@ class ComparisonText {
     verdict();
     if (!record_.about.empty()) page_.paragraph(record_.about);
     omissions(detail_);
+    unmeasured();
     for (const auto& [title, table, notes] : full_sections(record_, analysis_)) {
       page_.section(title);
       if (!table.rows.empty()) page_.table(table);
@@ -116,6 +117,11 @@ class ComparisonText {
       sentences.resize(most);
     }
     for (const std::string& each : sentences) page_.paragraph(each, 0, 2, Paint::warn);
+  }
+
+  void unmeasured() {
+    for (const std::string& each : unmeasured_sentences(record_))
+      page_.paragraph(each, 0, 2, Paint::warn);
   }
 
   void recommendation() {
@@ -234,6 +240,7 @@ class ComparisonText {
   }
 
   void warnings() {
+    unmeasured();
     for (const std::string& warning : advice_warnings(record_))
       page_.paragraph(warning, 0, 2, Paint::warn);
     if (asks_for("unavailable_ns")) {

@@ -41,6 +41,11 @@ struct ExplanationWords {
 };
 [[nodiscard]] ExplanationWords explanation_words(const Explanation& explanation,
                                                  const ExplanationOptions& options);
+// Returns the chain with the moments and their log lines, in the order of time.
+[[nodiscard]] std::vector<Explanation::Link> links_with_moments(const Explanation& explanation);
+// Says how far the search for the moments got.
+[[nodiscard]] std::string moments_note(const Explanation::Moments& moments);
+
 [[nodiscard]] std::string_view need_name(Explanation::Need need);
 
 }  // namespace rejoin::reports

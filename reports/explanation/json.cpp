@@ -55,6 +55,28 @@ struct AsJson {
   static Json of(const Explanation::Link& it) {
     return {{"at_ns", ns(it.at)}, {"event", it.event}, {"kind", it.kind}, {"says", it.says}};
   }
+  static Json of(const CopyAnswer& it) {
+    constexpr const char* kNames[] = {"value", "not-found", "not-owner", "no-answer", "down"};
+    return {{"result", kNames[static_cast<std::size_t>(it.kind)]},
+            {"write", it.write.is_none() ? Json() : Json(to_name(it.write))}};
+  }
+  static Json of(const LogLine& it) {
+    return {{"at_ns", ns(it.at)}, {"node", to_name(it.node)}, {"text", it.text}};
+  }
+  static Json of(const Explanation::Moment& it) {
+    return {{"node", to_name(it.node)}, {"from_ns", ns(it.from)}, {"until_ns", ns(it.until)},
+            {"before", of(it.before)},  {"after", of(it.after)},  {"current", it.is_current},
+            {"main", it.is_main},       {"change", it.is_change}, {"log", of(it.lines)}};
+  }
+  static Json of(const Explanation::Moments& it) {
+    return {
+        {"key", it.key},
+        {"write", to_name(it.write)},
+        {"probes", it.probes},
+        {"cut_short", it.is_cut_short},
+        {"first_holders", array_of(it.first_holders, [](NodeId each) { return to_name(each); })},
+        {"all", of(it.all)}};
+  }
   static Json of(const Explanation::Pair& it) {
     return {
         {"title", it.title}, {"original", it.original}, {"twin", it.twin}, {"differs", it.differs}};
@@ -94,7 +116,8 @@ std::string explanation_json(const Explanation& explanation, const ExplanationOp
                     {"last_chance", AsJson::of(explanation.last_chance)},
                     {"halved", AsJson::of(explanation.halved)},
                     {"decisive_step", AsJson::of(explanation.step)},
-                    {"chain", AsJson::of(explanation.chain.links)},
+                    {"chain", AsJson::of(links_with_moments(explanation))},
+                    {"moments", AsJson::of(explanation.moments)},
                     {"cause", cause.failure.empty() ? Json() : cause_json(cause)},
                     {"twin", AsJson::of(explanation.twin)},
                     {"runs", explanation.runs},

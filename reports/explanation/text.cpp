@@ -72,7 +72,8 @@ void put_curve(Page& page, const Explanation& all) {
 void put_links(Page& page, const std::vector<Explanation::Link>& links) {
   Table table{{{"", Align::right}, {""}, {""}}};
   for (const Explanation::Link& link : links) {
-    const bool is_bad = link.kind == "fault" || link.kind == "lost" || link.kind == "violation";
+    const bool is_bad = link.kind == "fault" || link.kind == "lost" || link.kind == "violation" ||
+                        link.kind == "moment";
     table.rows.push_back(
         {{to_seconds_text(link.at)}, {link.kind, is_bad ? Paint::bad : Paint::dim}, {link.says}});
   }
@@ -103,8 +104,9 @@ void put_pairs(Page& page, const std::string& title, const std::vector<Explanati
 
 // Drops the earliest links of the least important kinds, until at most `count` are left.
 std::vector<Explanation::Link> main_links(std::vector<Explanation::Link> links, std::size_t count) {
-  static constexpr std::string_view kByImportance[] = {"violation", "fault", "lost",  "evidence",
-                                                       "client",    "write", "state", "message"};
+  static constexpr std::string_view kByImportance[] = {"violation", "moment", "log",      "fault",
+                                                       "lost",      "copy",   "evidence", "client",
+                                                       "write",     "state",  "message"};
   const auto rank = [](const auto& link) { return std::ranges::find(kByImportance, link.kind); };
   while (links.size() > count) links.erase(std::ranges::max_element(links, {}, rank));
   return links;
@@ -155,7 +157,7 @@ std::string explanation_text(const Explanation& explanation, const ExplanationOp
     page.section("How did it happen?");
     explaining::put_paragraphs(page, words.chain);
     if (!words.chain.empty()) page.blank();
-    explaining::put_links(page, explanation.chain.links);
+    explaining::put_links(page, links_with_moments(explanation));
   }
   if (begin("How does a counterfactual run differ?", words.twin) && explanation.twin) {
     const Explanation::Contrast& contrast = explanation.twin->contrast;
@@ -173,14 +175,19 @@ std::string explanation_text(const Explanation& explanation, const ExplanationOp
 std::string explanation_summary(const Explanation& explanation, const ExplanationOptions& options) {
   const ExplanationWords words = explanation_words(explanation, options);
   const std::string head = explaining::conclusions(explanation, words, options);
-  auto links = explaining::main_links(explaining::without_repeated_losses(explanation.chain.links),
-                                      explaining::kRowsMax);
+  auto links = explaining::main_links(
+      explaining::without_repeated_losses(links_with_moments(explanation)), explaining::kRowsMax);
   for (Explanation::Link& link : links)
     link.says = bounded_text(link.says, 2, options.width * 3 / 4);
+  // The moments and their log lines stay, however long the conclusions are.
+  const auto least = static_cast<std::size_t>(std::ranges::count_if(links, [&](const auto& each) {
+    return explanation.moments &&
+           (each.kind == "moment" || each.kind == "log" || each.kind == "violation");
+  }));
   return most_detailed(
       links.size(), explaining::kSummaryLines, options.width, [&](std::size_t count) {
         Page page(options.width, options.colour);
-        explaining::put_links(page, explaining::main_links(links, count));
+        explaining::put_links(page, explaining::main_links(links, std::max(count, least)));
         page.blank();
         put_next_lines(page, words.next, explanation.failure ? "Add -v for the full report." : "");
         return head + "\n" + page.take();

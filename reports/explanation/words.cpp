@@ -193,6 +193,7 @@ ExplanationWords explanation_words(const Explanation& explanation,
   out.weather = explaining::of_reseeding(explanation);
   out.twin = explaining::of_counterfactual(explanation);
   out.chain = explaining::of_chain(explanation.chain);
+  if (explanation.moments) out.notes.insert(out.notes.begin(), moments_note(*explanation.moments));
   suggest("run", " --open", "show every message of this run in a browser");
   suggest("shrink", failure.expected ? " --no-expect" : "",
           "find the smallest file that still fails");

@@ -179,6 +179,7 @@ Json file_json(const std::vector<RunRecord>& trials) {
   out["confirmed"] = featured.confirmed;
   out["reads"] = all(&RunRecord::reads, read_json);
   out["metrics"] = metrics_json(trials);
+  out["unmeasured"] = featured.cost_details.unmeasured;
   out["warnings"] = all(&RunRecord::warnings, as_it_is);
   out["warning_details"] = all(&RunRecord::warnings, diagnosis_json);
   out["unmet_details"] = all(&RunRecord::unmet, diagnosis_json);

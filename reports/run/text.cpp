@@ -196,6 +196,11 @@ void put_cost(Page& page, const RunRecord& record) {
   page.section("Cost");
   put_traffic(page, record);
   if (record.system.empty()) page.paragraph(repair_summary(record), 2);
+  std::map<std::string, std::vector<std::string>> unmeasured;
+  for (const auto& [name, why] : record.cost_details.unmeasured) unmeasured[why].push_back(name);
+  for (const auto& [why, names] : unmeasured)
+    page.paragraph("Not measured: " + join_words(names) + ", because " + why + ".", 2, 2,
+                   Paint::dim);
   Table table;
   constexpr std::size_t kColumns = kMetricsPerRow * 2;
   for (const auto& [name, value] : record.metrics) {

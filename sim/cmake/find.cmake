@@ -23,13 +23,15 @@ function(rejoin_report_missing)
   endif()
 endfunction()
 
-# Sets `sqlite`, `yaml`, `fmt` and `json` to the libraries to link, whose names vary by version.
+# Sets `sqlite`, `re2`, `yaml`, `fmt` and `json` to the libraries to link, whose names vary by version.
 macro(rejoin_name_libraries)
   find_package(SQLite3 REQUIRED)
   set(sqlite SQLite::SQLite3)
   if(TARGET SQLite3::SQLite3)  # newer versions of CMake deprecate the other name
     set(sqlite SQLite3::SQLite3)
   endif()
+  include(${PROJECT_SOURCE_DIR}/sim/cmake/re2.cmake)
+  set(re2 re2::re2)
   set(yaml yaml-cpp)
   if(TARGET yaml-cpp::yaml-cpp)  # since 0.8
     set(yaml yaml-cpp::yaml-cpp)

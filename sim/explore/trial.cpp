@@ -12,6 +12,7 @@
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/focus.hpp"
+#include "sim/explore/values/value_tracer.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/run/verdict/verdict.hpp"
@@ -172,7 +173,8 @@ Bytes analysis_for(const TrialTask& task, const RunOptions& options) {
   // The record has to hold all that `rejoin run` bases its causes on.
   RunOptions full = options;
   full.costs = full.incidents = true;
-  RunRecord record = run(*schedule, full);
+  RunRecord record =
+      task.question == Question::cause ? traced_run(*schedule, full) : run(*schedule, full);
   if (task.question == Question::cause) {
     add_causes(*schedule, options, record);
     return encode(reported_cause(task.signature, record));
@@ -461,11 +463,13 @@ Portrait portrait(Workers& workers, const Schedule& schedule, const Signature& s
 
 void complete_cause(Workers& workers, const Schedule& schedule, const Signature& signature,
                     ReportedCause& cause) {
-  if (runs_programs(schedule) || signature.what == "crash" || signature.what == "hang" ||
-      waits_for_program(signature))
-    return;
-  cause = ask_about<ReportedCause>(workers, Question::cause, schedule, signature)
-              .value_or(ReportedCause{});
+  if (signature.what == "crash" || signature.what == "hang" || waits_for_program(signature)) return;
+  // The trial of a program has found its cause, except for the path of a write.
+  if (runs_programs(schedule) && signature.what == "programs-behave") return;
+  auto found = ask_about<ReportedCause>(workers, Question::cause, schedule, signature)
+                   .value_or(ReportedCause{});
+  // The run of a program may not repeat.
+  if (!found.text.empty() || !runs_programs(schedule)) cause = std::move(found);
 }
 
 std::optional<std::vector<LinkKind>> cause_kinds(Workers& workers, const Schedule& schedule,

@@ -158,8 +158,8 @@ struct NoSchedule {
 // The guesses of shrink/focus.hpp.
 [[nodiscard]] std::vector<Schedule> focus_on(Workers& workers, const Schedule& schedule,
                                              const Signature& signature);
-// Sets `cause` to the one that `rejoin run` gives. It is left alone for real programs, whose
-// trials have it already, and for a failure that ends or stalls the worker.
+// Sets `cause` to the one that `rejoin run` gives. It is left alone for a program that crashed,
+// whose trial has it already, and for a failure that ends or stalls the worker.
 void complete_cause(Workers& workers, const Schedule& schedule, const Signature& signature,
                     ReportedCause& cause);
 // Returns the defining_kinds of the violation's cause, or none if the run is too long to analyze.

@@ -6,6 +6,6 @@
 # Add the packages that your system under test needs, such as python3.
 FROM debian:12-slim
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends libdw1 libfmt9 libsqlite3-0 libyaml-cpp0.7 \
+    && apt-get install -y --no-install-recommends libdw1 libfmt9 libre2-9 libsqlite3-0 libyaml-cpp0.7 \
     && rm -rf /var/lib/apt/lists/*
 USER 65532:65532

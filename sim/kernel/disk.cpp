@@ -337,6 +337,19 @@ void Disk::wipe(const std::function<bool(std::string_view file)>& is_lost, bool 
   }
 }
 
+std::vector<std::string> Disk::file_names() const {
+  std::vector<std::string> out;
+  for (const auto& [name, index] : names_) out.push_back(name);
+  return out;
+}
+
+std::string_view Disk::contents_of(std::string_view file) const {
+  const auto name = names_.find(file);
+  if (name == names_.end()) return {};
+  const Bytes& content = *files_[name->second].generations.back().content;
+  return {reinterpret_cast<const char*>(content.data()), content.size()};
+}
+
 std::map<std::string, Bytes> Disk::durable_files() const {
   std::map<std::string, Bytes> out;
   for (const auto& [name, index] : names_) {

@@ -202,6 +202,9 @@ class Disk {
   // What a machine that lost power now would find at least: durable files and their bytes.
   [[nodiscard]] std::map<std::string, Bytes> durable_files() const;
 
+  // The same as a running process would read them. These two change nothing.
+  [[nodiscard]] std::vector<std::string> file_names() const;
+  [[nodiscard]] std::string_view contents_of(std::string_view file) const;
   // When the last operation ends that takes longer than kSlowOperation.
   static constexpr Duration kSlowOperation = 100ms;
   [[nodiscard]] MonotonicTime slow_until() const { return slow_until_; }

@@ -56,6 +56,7 @@ void Host::disarm(TimerId timer) {
 void Host::append(std::string_view file, ByteView data) {
   if (wires_ != nullptr && !reaches_disk()) return;
   disk_.append(file, data);
+  if (is_traced()) show_append(file, data.size());
 }
 
 void Host::sync(std::string_view file, IoToken token) {
@@ -86,12 +87,14 @@ void Host::read(std::string_view file, IoToken token) {
 void Host::replace(std::string_view file, ByteView data, IoToken token) {
   if (wires_ != nullptr && !begins_sync()) return;
   schedule_io(disk_.replace(engine_.now, file, data, token), token);
+  if (is_traced()) show_replacement(file);
   if (wires_ != nullptr) crash_if_tripped({.boundary = Boundary::during_sync});
 }
 
 void Host::remove(std::string_view file, IoToken token) {
   if (wires_ != nullptr && !reaches_disk()) return;
   schedule_io(disk_.remove(engine_.now, file, token), token);
+  if (is_traced()) show_replacement(file);
 }
 
 std::uint64_t Host::random(std::string_view label, std::uint64_t what, std::uint64_t attempt) {
@@ -207,6 +210,7 @@ void Host::end_life(const Fact& fact, CrashScope scope) {
   if (resident_ == nullptr && process_ != nullptr && scope == CrashScope::process) {
     process_->on_killed();
   }
+  if (scope == CrashScope::machine && is_traced()) list_files(FileChange::Kind::before_power_loss);
   if (!stays) power_off(false);
   is_running_ = false;
   const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
@@ -487,6 +491,7 @@ void Host::complete_io(EventRecord&& record) {
   const bool later = defers();
   if (!later) begin_io(completed.done);
   (void)fold(completed.writes);
+  if (completed.sync != 0 && resident_ == nullptr && is_traced()) show_synced(completed.writes);
   if (completed.flushed) {
     resident_->on_flushed(completed.done.token.value, completed.done.status, *completed.flushed);
   }
@@ -561,7 +566,11 @@ void Host::handle_start(const EventRecord& record) {
   CHECK_THAT(process_ != nullptr);
   is_running_ = true;
   engine_.publish(source(), fact::ProcessStarted{});
-  if (!doomed_) process_->start();
+  if (doomed_) return;
+  // A resident mounts its file system when it starts, and any other process may change its files.
+  if (resident_ == nullptr && is_traced()) list_files(FileChange::Kind::at_start);
+  process_->start();
+  if (resident_ != nullptr && is_traced()) list_files(FileChange::Kind::at_start);
 }
 
 void Host::handle_timer(std::uint32_t slot) {

@@ -80,6 +80,10 @@ class Host final : public Env, public Observer, public Hardware {
   [[nodiscard]] MonotonicTime queue_long_until() const { return queue_long_until_; }
   void flush(std::string_view file, std::uint64_t bytes, IoToken token) override;
   void store(std::string_view file, std::uint64_t offset, ByteView data) override;
+  [[nodiscard]] bool is_traced() const override {
+    return engine_.trace != nullptr && engine_.trace->wants_files();
+  }
+  void show(const FileChange& change) override;
 
   // ---- Observer ----
   void on_fact(const FactSource& source, const Fact& fact) override;
@@ -140,6 +144,14 @@ class Host final : public Env, public Observer, public Hardware {
   void requeue_timers();
   void on_clock_changed(WallTime before);
   void publish_harm();
+  // These are in host_files.cpp.
+  [[nodiscard]] FileChange change_of(FileChange::Kind kind, std::string_view file,
+                                     std::string_view contents, std::uint64_t from);
+  void show_append(std::string_view file, std::uint64_t bytes);
+  void show_replacement(std::string_view file);
+  void show_synced(const std::vector<DurableWrite>& writes);
+  void list_files(FileChange::Kind kind);
+
   void complete_io(EventRecord&& record);
   void begin_io(const IoDone& done);
   [[nodiscard, gnu::noinline]] MonotonicTime skewed_now() const;
@@ -249,7 +261,8 @@ class Host final : public Env, public Observer, public Hardware {
   std::string backup_at_start_;
   bool is_spare_ = true;
   Installed installed_;
-  bool doomed_ = false;  // a stop waits
+  bool doomed_ = false;                                  // a stop waits
+  std::map<std::uint64_t, std::uint64_t> replacements_;  // by the hash of a name, only if traced
 };
 
 }  // namespace rejoin::sim

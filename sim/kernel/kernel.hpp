@@ -36,6 +36,8 @@ namespace rejoin::sim {
 
 class Network;
 class Resident;
+class TrafficLog;
+struct FileChange;
 
 struct KernelOptions {
   std::uint64_t seed = 1;
@@ -47,8 +49,9 @@ struct KernelOptions {
   // Raised while a process or a listener runs, for whoever forbids it the real world (the clock,
   // entropy, threads). Not owned; may be null.
   bool* dispatching = nullptr;
-  bool has_sized_values = false;  // the network and the disks charge for what they omit
-  MessageWeigher weigh{};         // empty unless the run is scaled
+  bool has_sized_values = false;       // the network and the disks charge for what they omit
+  MessageWeigher weigh{};              // empty unless the run is scaled
+  TrafficLog* node_traffic = nullptr;  // It gets the bytes between nodes. Not owned.
 };
 
 // Other luck from some point of a run on: latency, loss, the order of simultaneous events, disks
@@ -199,6 +202,10 @@ class TraceSink {
   // Only of hosts on which a tripwire waits.
   virtual void on_crossing(MonotonicTime /*at*/, std::uint64_t /*event*/,
                            const Crossing& /*crossing*/) {}
+  // Only if wants_files(), because listing the files of a machine is slow.
+  virtual void on_file(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*host*/,
+                       const FileChange& /*change*/) {}
+  [[nodiscard]] virtual bool wants_files() const { return false; }
 };
 
 struct Traffic {

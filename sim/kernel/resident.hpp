@@ -14,6 +14,7 @@
 #include "model/env.hpp"
 #include "model/facts.hpp"
 #include "model/system.hpp"
+#include "sim/kernel/file_change.hpp"
 
 namespace rejoin::sim {
 
@@ -46,6 +47,8 @@ class Resident {
   virtual void arm_crash(std::uint64_t /*key*/, const std::function<void()>& /*crash*/) {}
   // False if that crash no longer waits.
   virtual bool disarm_crash(std::uint64_t /*key*/) { return false; }
+  // Passes the contents of all files to Hardware::show, as changes of that kind.
+  virtual void list_files(FileChange::Kind /*kind*/) {}
   // The run is over, and its verdict is about to be decided.
   virtual void on_run_end() {}
 
@@ -69,6 +72,10 @@ class Hardware {
   virtual void flush(std::string_view file, std::uint64_t bytes, IoToken token) = 0;
   // Changes the durable image of a file at once.
   virtual void store(std::string_view file, std::uint64_t offset, ByteView data) = 0;
+
+  // Whether a trace looks for values in the files. Only then need their changes be shown.
+  [[nodiscard]] virtual bool is_traced() const { return false; }
+  virtual void show(const FileChange& /*change*/) {}
 
  protected:
   ~Hardware() = default;

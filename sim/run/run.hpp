@@ -22,6 +22,7 @@ struct WrongRead;  // sim/run/causes/why.hpp
 
 class RunObserver;  // sim/run/base/observer.hpp
 class Provenance;
+struct CopyProbe;
 struct Reached;
 struct Sightings;
 
@@ -65,6 +66,8 @@ struct RunOptions {
   Provenance* provenance = nullptr;  // see causes/provenance.hpp
   // With `costs`: stale copies get the periodic passes that are due within this time of an outage.
   Duration pass_deadline{};
+  // Only for an external system: the run ends with this probe, and its record is empty.
+  CopyProbe* probe = nullptr;  // see reads/copy_probe.hpp
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

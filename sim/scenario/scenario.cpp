@@ -8,6 +8,7 @@
 #include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/deployment/machines.hpp"
+#include "sim/scenario/deployment/system_file.hpp"
 #include "sim/scenario/features/feature_space.hpp"
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/print.hpp"
@@ -40,6 +41,7 @@ struct Scenario::Impl {
   std::vector<std::string> notes;
   std::vector<Diagnosis> warnings;
   std::string incident;  // the one that was chosen, if any
+  bool has_system_file = false;
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
   std::optional<Undrawn> undrawn;
   std::unique_ptr<const FeatureSpace> features;
@@ -262,6 +264,10 @@ bool Scenario::is_as_described() const {
   return impl_->about.empty();
 }
 
+bool Scenario::has_system_file() const {
+  return impl_->has_system_file;
+}
+
 bool Scenario::has(std::string_view key) const {
   return impl_->tree.find(key) != nullptr;
 }
@@ -395,6 +401,38 @@ std::vector<std::string> configure(Tree& file, const std::vector<Override>& over
   return {};
 }
 
+// Applies `cluster.system: FILE`, of the file or of an override, and adds the files that it has
+// read to `files`. Returns the other overrides.
+std::vector<Override> use_system_file(Tree& file, std::vector<Override> overrides,
+                                      const Vocabulary& vocabulary, std::vector<std::string>& files,
+                                      Problems& problems) {
+  const Tree* const cluster = file.find("cluster");
+  const Tree* const own = cluster == nullptr ? nullptr : cluster->find("system");
+  Tree name = own == nullptr ? Tree{} : *own;
+  const auto folder_of = [](const Mark& mark) { return mark.source ? mark.source->file : ""; };
+  std::string path = file_beside(folder_of(name.mark), name.text);
+  for (const Override& each : overrides) {
+    if (!same_name(each.path, "cluster.system")) continue;
+    const Mark flag{std::make_shared<const Source>(Source{"--system " + each.value, {}})};
+    name = make_scalar(each.value, flag);
+    // A flag is relative to the working directory, and a candidate to its file.
+    Problems absent;
+    path = read_file(each.value, flag, absent) || is_builtin(folder_of(file.mark))
+               ? each.value
+               : file_beside(folder_of(file.mark), each.value);
+  }
+  if (!is_system_file(name.text)) return overrides;
+  std::erase_if(overrides,
+                [](const Override& each) { return same_name(each.path, "cluster.system"); });
+  std::vector<std::string> notes;
+  Loader loader(vocabulary, problems, notes, /*is_keyed=*/false);
+  const std::optional<std::string> text = read_file(path, name.mark, problems);
+  if (const std::optional<Tree> other = text ? loader.load(path, *text) : std::nullopt)
+    adopt_system(file, *other, name, problems);
+  files = loader.chain();
+  return overrides;
+}
+
 tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std::string& text,
                                               const Vocabulary& vocabulary,
                                               const std::vector<Override>& given, bool is_keyed) {
@@ -414,8 +452,10 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   }
 
   std::string incident;
+  std::vector<std::string> system_files;
   const std::vector<Override> overrides =
-      apply_incident(*tree, given, vocabulary, incident, problems);
+      use_system_file(*tree, apply_incident(*tree, given, vocabulary, incident, problems),
+                      vocabulary, system_files, problems);
   if (!problems.empty()) return tl::unexpected(problems.take());
   // The steps may all be in the incidents.
   if (tree->find("incidents") != nullptr && tree->find("timeline") == nullptr)
@@ -433,6 +473,7 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   auto impl = std::make_shared<Scenario::Impl>();
   impl->vocabulary = vocabulary;
   const std::vector<std::string> caveats = configure(*tree, overrides, *impl, problems);
+  if (!system_files.empty()) await_notice_instead_of_removal(*tree, problems);
   if (!is_keyed && gives_keys_to_model(*tree)) {
     if (auto keyed = read_with(file, text, vocabulary, given, true)) return keyed;
   }
@@ -445,6 +486,8 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   impl->file = file;
   impl->incident = std::move(incident);
   impl->files = loader.chain();
+  impl->has_system_file = !system_files.empty();
+  impl->files.insert(impl->files.end(), system_files.begin(), system_files.end());
   if (retold) impl->about = described_by(overrides);
   impl->tree = *std::move(tree);
 

@@ -80,6 +80,8 @@ class Scenario {
   [[nodiscard]] std::uint32_t trials() const;  // of the file, 1 when absent
   // Whether the merged file has that key: `nemesis`.
   [[nodiscard]] bool has(std::string_view key) const;
+  // Whether its system is that of another scenario file.
+  [[nodiscard]] bool has_system_file() const;
   // False: overrides change what its description tells of, and schedules say so instead of it.
   [[nodiscard]] bool is_as_described() const;
   // The merged file as YAML: what `validate --resolved` prints. Reads back as the same scenario.

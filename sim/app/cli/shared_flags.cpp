@@ -30,7 +30,9 @@ Flags change_flags() {
 
 Flags selection_flags(Flag file) {
   return Flags{std::move(file)} + change_flags() +
-         Flags{Flag{"--system", "SYSTEM", "Run this system on the nodes; see `rejoin list systems`"}
+         Flags{Flag{"--system", "SYSTEM",
+                    "Run this system on the nodes: a name from `rejoin list systems`, or a "
+                    "scenario file that has one"}
                    .completed_by(complete_listed("systems"))} +
          maelstrom_flags() +
          Flags{{"--no-expect", "", "Ignore the file's expectations: every violation is a failure"}};
@@ -103,7 +105,21 @@ Flags search_flags(std::string max_time_help, std::string save_dir_help) {
           {"--max-failures", "N", "Stop after N failures"},
           {"--max-time", "TIME", std::move(max_time_help)},
           Flag{"--save-dir", "DIR", std::move(save_dir_help)}.completed_by(complete_directories),
-          {"--no-shrink", "", "Save failures without shrinking them"}};
+          {"--no-shrink", "", "Save failures without shrinking them"},
+          reseeds_flag()};
+}
+
+Flag reseeds_flag() {
+  return {"--reseeds", "N",
+          "Record in how many of N reseeded runs a saved failure of an external system fails, to "
+          "confirm a fix later (default: 10, or down to 5 for long runs)"};
+}
+
+std::optional<std::uint32_t> read_reseeds(Args& args) {
+  constexpr std::uint64_t kReseedsMax = 100'000;
+  args.forbid_empty({"--reseeds"});
+  if (!args.has("--reseeds")) return std::nullopt;
+  return args.number<std::uint32_t>("--reseeds", 0, kReseedsMax);
 }
 
 Flag budget_flag() {
@@ -123,7 +139,8 @@ SearchCommand read_search(Args& args) {
                     .jobs = read_jobs(args),
                     .failures_max = args.number("--max-failures", 1),
                     .save_dir = args.text("--save-dir"),
-                    .shrinks = !args.has("--no-shrink")};
+                    .shrinks = !args.has("--no-shrink"),
+                    .reseeds = read_reseeds(args)};
   if (args.has("--exitfirst")) {
     if (out.failures_max != 0) args.fail("-x means --max-failures 1", "use only one of them");
     out.failures_max = 1;

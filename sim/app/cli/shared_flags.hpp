@@ -45,11 +45,16 @@ struct SearchCommand {
   std::optional<std::chrono::milliseconds> time_max{};  // real time
   std::string save_dir{};                               // empty: below results/
   bool shrinks = true;
+  std::optional<std::uint32_t> reseeds{};
 };
-// -j, -x, --max-failures, --max-time, --save-dir and --no-shrink.
+// -j, -x, --max-failures, --max-time, --save-dir, --no-shrink and --reseeds.
 [[nodiscard]] Flags search_flags(std::string max_time_help, std::string save_dir_help);
 // Also reads selection_flags().
 [[nodiscard]] SearchCommand read_search(Args& args);
+
+// For a command that saves failures. None: the default applies.
+[[nodiscard]] Flag reseeds_flag();
+[[nodiscard]] std::optional<std::uint32_t> read_reseeds(Args& args);
 
 // --max-time of `shrink` and `explain`. None: the default budget applies.
 [[nodiscard]] Flag budget_flag();

@@ -234,8 +234,8 @@ Flags declare_flags() {
                  .repeatable()
                  .completed_by(complete_strategies),
              Flag{"--system", "SYSTEM,...",
-                  "Compare these systems, written as for `cluster.system`; --sync adds built-in "
-                  "strategies"}
+                  "Compare these systems: names, or scenario files that each have one; --sync adds "
+                  "built-in strategies"}
                  .completed_by(complete_listed("systems")),
              Flag{"--vary", "PATH=A,B,...",
                   "Try each of these values; with several paths, every combination"}

@@ -227,8 +227,9 @@ Action read_flags(Args& args) {
   read_faults(args, command.bounds);
   read_places(args, command.bounds);
   if (command.only_counts) {
-    args.forbid({"--resume", "--exitfirst", "--max-failures", "--save-dir", "--no-shrink"},
-                "would have no effect: --count runs and saves nothing");
+    args.forbid(
+        {"--resume", "--exitfirst", "--max-failures", "--save-dir", "--no-shrink", "--reseeds"},
+        "would have no effect: --count runs and saves nothing");
   }
   return [command] { return execute(command); };
 }

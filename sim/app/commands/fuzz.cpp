@@ -44,6 +44,7 @@ sim::FuzzOptions search_options(const SearchCommand& command, const Job& job) {
   out.failures_max = command.failures_max;
   out.time_max = command.time_max;
   out.shrinks = command.shrinks;
+  out.reseeds = command.reseeds;
   out.flags = flags_of(command.selection);
   out.version = kVersion;
   out.commit = build_commit();
@@ -437,8 +438,8 @@ void check_chunk(Args& args, const FuzzCommand& command) {
   const std::string why =
       "cannot be combined with --chunk, which only writes the tally of its seeds";
   args.forbid({"--on"}, why, "--chunk-size N sets the number of seeds in a chunk");
-  args.forbid({"--exitfirst", "--max-failures", "--max-time", "--save-dir", "--no-shrink", "--open",
-               "--regression"},
+  args.forbid({"--exitfirst", "--max-failures", "--max-time", "--save-dir", "--no-shrink",
+               "--reseeds", "--open", "--regression"},
               why);
   if (command.selection.files.size() > 1) args.fail("--chunk takes one scenario file");
   for (const auto& [format, file] : command.outputs.all) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <set>
 
 #include "model/system.hpp"
@@ -24,10 +25,12 @@
 #include "sim/app/outputs/run_formats.hpp"
 #include "sim/app/outputs/trace.hpp"
 #include "sim/app/verify/bisect.hpp"
+#include "sim/app/verify/fix.hpp"
 #include "sim/app/verify/replay.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/explore/values/value_tracer.hpp"
 #include "sim/linux/captures.hpp"
 #include "sim/linux/file_keeper.hpp"
 #include "sim/run/causes/why.hpp"
@@ -69,14 +72,17 @@ struct Outcome {
 Verification run_seed(const RunCommand& command, const Job& job, const Schedule& schedule,
                       TracePrinter* trace, RunEvents* events, std::string& packets) {
   std::vector<sim::WrongRead> unexplained;
-  const sim::RunOptions options{.expectations = command.selection.expectations,
-                                .trace = trace,
-                                .dispatch = guarded_dispatch(),
-                                .events = events,
-                                .unexplained = &unexplained,
-                                .measurements = &job.scenario.measurements().all,
-                                .costs = true,
-                                .incidents = job.trials == 1};
+  sim::RunOptions options{.expectations = command.selection.expectations,
+                          .trace = trace,
+                          .dispatch = guarded_dispatch(),
+                          .events = events,
+                          .unexplained = &unexplained,
+                          .measurements = &job.scenario.measurements().all,
+                          .costs = true,
+                          .incidents = job.trials == 1};
+  sim::ValueTracer tracer(trace == nullptr ? sim::ValueTracer::Listener()
+                                           : std::bind_front(&TracePrinter::on_value, trace));
+  tracer.attach(schedule, options);
   const auto start = std::chrono::steady_clock::now();
   const RunProgress progress(trace != nullptr);
   std::optional<sim::FileKeeper> keeper;
@@ -91,6 +97,8 @@ Verification run_seed(const RunCommand& command, const Job& job, const Schedule&
     out.record = sim::run(schedule, options);
   }
   out.record.wall_ns = (std::chrono::steady_clock::now() - start) / 1ns;
+  tracer.add_to(out.record);
+  options.observers.clear();
   if (keeper && !keeper->error().empty()) out.failure = "--keep-files: " + keeper->error();
   keeper.reset();
   if (capture) packets = std::move(capture->file);
@@ -193,6 +201,8 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     }
     if (job.trials == 1 || needs_cause(command, record, explained))
       explain_trial(command, job, record);
+    if (!command.selection.seed && !command.trace && !command.bisect && job.trials == 1)
+      check_saved_failure(job, record);
     const std::string which = job.file + ", seed " + std::to_string(seed) + ": ";
     if (found.failure) print_error(error_text(which + *found.failure));
     if (found.difference) print_error(error_text(which + *found.difference));
@@ -213,6 +223,7 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     }
     // Of many trials only what their summary needs.
     if (job.trials > 1) record.history = {};
+    record.values.reset();
     if (is_brief && trial != 0 && record.verdict == Verdict::pass && record.violations.empty()) {
       record.metrics.clear();
       record.transitions = std::vector<Transition>();

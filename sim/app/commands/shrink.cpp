@@ -15,6 +15,7 @@
 #include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/portrait.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
+#include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/os/file.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 
@@ -26,6 +27,7 @@ struct ShrinkCommand {
   std::uint32_t jobs = 1;
   std::string save{};  // empty: standard output
   std::optional<Duration> time_max{};
+  std::optional<std::uint32_t> reseeds{};
 };
 
 // A file that expects what does not happen fails by what it says, not by what it does: nothing of
@@ -147,7 +149,10 @@ ExitStatus execute(const ShrinkCommand& command) {
                      ExitStatus::own_failure);
   }
   const sim::Portrait portrait = sim::portrait(workers, shrunk->schedule, *signature);
-  const std::string yaml = file_of(*shrunk, *signature, portrait, command, job);
+  const std::string yaml =
+      file_of(*shrunk, *signature, portrait, command, job) +
+      sim::reseeded_line(workers, shrunk->schedule, *signature, shrunk->trial.events,
+                         {command.reseeds, is_interrupted});
   if (command.save.empty()) {
     print(yaml);
   } else if (const auto problem = os::write_atomically(command.save, escape_controls(yaml))) {
@@ -165,14 +170,15 @@ Flags declare_flags() {
   return selection_flags() +
          Flags{Flag{"--save", "FILE", "Write the scenario to FILE instead of printing it"}
                    .completed_by(complete_files),
-               budget_flag(), jobs_flag()};
+               budget_flag(), reseeds_flag(), jobs_flag()};
 }
 
 Action read_flags(Args& args) {
   const ShrinkCommand command{.selection = read_selection(args, args.all("FILE")),
                               .jobs = read_jobs(args),
                               .save = args.text("--save"),
-                              .time_max = read_budget(args)};
+                              .time_max = read_budget(args),
+                              .reseeds = read_reseeds(args)};
   return [command] { return execute(command); };
 }
 

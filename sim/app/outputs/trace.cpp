@@ -18,6 +18,7 @@ namespace rejoin::app {
 namespace {
 
 constexpr std::string_view kWorld = "world";
+constexpr std::string_view kValueKind = "value";
 
 std::string name_of_host(Address host) {
   return host.is_none() ? std::string(kWorld) : to_name(host);
@@ -90,6 +91,7 @@ std::vector<std::string> kind_names() {
   }
   for (const MessageSpec& spec : message_specs()) out.emplace_back(spec.name);
   add_fact_names(out, std::make_index_sequence<std::variant_size_v<Fact>>{});
+  out.emplace_back(kValueKind);
   return out;
 }
 
@@ -300,6 +302,17 @@ void TracePrinter::on_mishap(MonotonicTime at, std::uint64_t event, Address from
   put_message(at, event, from, to, tag,
               fmt::format("  ! {} from {} is {}", name_of_kind(tag.kind), name_of_host(from),
                           to_name(mishap)));
+}
+
+void TracePrinter::on_value(const ValueEvent& event, const Key& key) {
+  if (!is_wanted(event.at)) return;
+  put({.at = event.at,
+       .event = event.event,
+       .host = name_of_host(event.host),
+       .other = event.peer.is_none() ? "" : name_of_host(event.peer),
+       .kind = std::string(kValueKind),
+       .purpose = {},
+       .what = "  ~ " + key + ": " + rejoin::to_text(event)});
 }
 
 void TracePrinter::put_message(MonotonicTime at, std::uint64_t event, Address from, Address to,

@@ -9,6 +9,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/records/value_trace.hpp"
 #include "model/schedule.hpp"
 #include "sim/kernel/kernel.hpp"
 
@@ -85,6 +86,8 @@ class TracePrinter final : public sim::TraceSink {
                sim::DropReason reason) override;
   void on_mishap(MonotonicTime at, std::uint64_t event, Address from, Address to, const Tag& tag,
                  sim::Mishap mishap) override;
+  // An event of the value trace of an external system.
+  void on_value(const ValueEvent& event, const Key& key);
 
  private:
   [[nodiscard]] bool is_wanted(MonotonicTime at) const {

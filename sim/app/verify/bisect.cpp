@@ -5,8 +5,10 @@
 
 #include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
+#include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/explore/fuzz/findings.hpp"
+#include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/os/file.hpp"
 
@@ -82,9 +84,15 @@ BisectVerdict judge_for_bisect(const std::vector<Job>& jobs, const Selection& se
       for (const sim::Signature& each : trial.signatures) {
         if (sim::is_older_form_of(yaml, each)) found = to_slug(each);
       }
-      const Judged judged =
-          found ? judged_by_found(trial, *found, sim::found_broke(yaml).value_or(""))
-                : judged_by_verdict(trial, answer->death.has_value());
+      Judged judged = found ? judged_by_found(trial, *found, sim::found_broke(yaml).value_or(""))
+                            : judged_by_verdict(trial, answer->death.has_value());
+      // Another commit has other timing.
+      if (found && judged.status == ExitStatus::as_expected && !selection.seed) {
+        const auto check = sim::check_fix(worker, job.scenario, job.schedule(seed), is_interrupted);
+        if (check) judged.why = to_text(*check);
+        if (check && check->first_failure) judged.status = ExitStatus::not_as_expected;
+        if (check && check->is_inconclusive()) judged.status = ExitStatus::not_judged;
+      }
       out.status = worse(out.status, judged.status);
       out.says += std::string(word_of(judged.status)) + ": " + job.file + ": " + judged.why + "\n";
     }

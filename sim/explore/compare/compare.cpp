@@ -14,6 +14,7 @@
 #include "sim/explore/compare/pass_price.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/explore/values/value_tracer.hpp"
 #include "sim/run/systems/builtin/upkeep.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/verdict/verdict.hpp"
@@ -42,7 +43,7 @@ ComparedRun explained_run(Schedule schedule, const std::string& invariant,
   if (std::ranges::count(schedule.check, invariant) == 0) schedule.check.push_back(invariant);
   RunOptions full = options;
   full.incidents = true;
-  RunRecord record = checked_run(schedule, full);
+  RunRecord record = traced_run(schedule, full);
   std::erase_if(record.violations,
                 [&](const Violation& each) { return each.invariant != invariant; });
   if (!record.violations.empty()) add_causes(schedule, options, record);
@@ -97,7 +98,9 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
 }  // namespace
 
 ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bool prices_passes) {
-  RunRecord record = checked_run(schedule, options);
+  // The ledger of `recovery_bytes` needs the values.
+  RunRecord record = schedule.limits.measure_repair ? traced_run(schedule, options)
+                                                    : checked_run(schedule, options);
   if (prices_passes) price_passes(schedule, options, record);
   ComparedRun out;
   const bool has_failed_command = std::ranges::any_of(record.unmet, [&](const std::string& each) {
@@ -134,7 +137,7 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
     out.broken.push_back({name, is_promised, is_listed});
   }
   out.late_period = late_period(schedule, options);
-  out.is_replayable = is_cheap_to_replay(schedule, record);
+  out.is_replayable = !record.system.empty() || is_cheap_to_replay(schedule, record);
   if (out.end == RunEnd::whole) {
     out.metrics = record.metrics;
     out.staleness = record.staleness;

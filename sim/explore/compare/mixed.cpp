@@ -5,6 +5,7 @@
 #include "model/text/listing.hpp"
 #include "model/text/strings.hpp"
 #include "reports/shell_word.hpp"
+#include "sim/scenario/deployment/system_file.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/presets.hpp"
 #include "sim/scenario/yaml/merge.hpp"
@@ -69,6 +70,55 @@ void mix_candidates(const Words& strategies, CompareRequest& command) {
   command.flag = "";
 }
 
+std::string system_file_of(const Candidate& candidate) {
+  for (const Override& each : candidate.overrides) {
+    if (same_name(each.path, "cluster.system") && is_system_file(each.value)) return each.value;
+  }
+  return {};
+}
+
+void add_variants(CompareRequest& command, const Frontend& frontend) {
+  std::vector<Candidate> given = command.candidates;
+  for (const std::string& name : command.flag == "--system" ? command.strategies : Words{})
+    given.push_back({.name = name, .overrides = {{"cluster.system", name}}, .where = {}});
+  const bool has_several = std::ranges::count_if(given, [](const Candidate& each) {
+                             return !system_file_of(each).empty();
+                           }) > 1;
+  std::vector<Candidate> all;
+  bool has_variants = false;
+  for (const Candidate& each : given) {
+    const std::string file = system_file_of(each);
+    std::vector<Candidate> variants;
+    // The caller reports the errors of the file.
+    if (!file.empty()) {
+      if (const auto loaded = frontend.load({.files = {file}, .is_compared = true}))
+        variants = loaded->scenario.question().candidates;
+    }
+    if (variants.empty()) all.push_back(each);
+    for (Candidate& variant : variants) {
+      has_variants = true;
+      if (has_several) variant.name = file + " (" + variant.name + ")";
+      variant.overrides.insert(variant.overrides.begin(), each.overrides.begin(),
+                               each.overrides.end());
+      all.push_back(std::move(variant));
+    }
+  }
+  if (!has_variants) return;
+  if (command.flag == "--system")
+    command.mixed_flags = " --system " + reports::shell_word(join(command.strategies, ","));
+  command.flag = "";
+  command.strategies = names_of(all);
+  command.candidates = std::move(all);
+}
+
+void use_sketches(const std::vector<Candidate>& of_file, CompareRequest& command) {
+  if (std::ranges::all_of(command.candidates, &std::string::empty, system_file_of)) return;
+  for (Candidate& each : command.candidates) {
+    const auto sketch = std::ranges::find(of_file, each.name, &Candidate::name);
+    if (sketch != of_file.end() && sets(each, "sync")) each.overrides = sketch->overrides;
+  }
+}
+
 bool applies_to(const CompareRequest& command, std::size_t candidate, const std::string& path) {
   if (command.is_external.empty()) return true;
   const Words keys = split_at(normal_name(path) + ".-", ".");
@@ -88,6 +138,8 @@ void separate_settings(const Tree& file, CompareRequest& command) {
     return;
   for (Candidate& each : command.candidates) {
     command.is_external.push_back(is_external(each));
+    // A system file drops the settings of the built-in node by itself.
+    if (!system_file_of(each).empty()) continue;
     const Overrides& first = is_external(each) ? for_systems : for_builtin;
     each.overrides.insert(each.overrides.begin(), first.begin(), first.end());
   }

@@ -15,6 +15,7 @@
 #include "reports/terminal/errors.hpp"
 #include "sim/explore/compare/incidents.hpp"
 #include "sim/explore/compare/mixed.hpp"
+#include "sim/explore/compare/recovery.hpp"
 #include "sim/run/systems/builtin/doubts.hpp"
 #include "sim/run/systems/builtin/long_run.hpp"
 #include "sim/run/systems/builtin/unused.hpp"
@@ -102,6 +103,8 @@ class ComparedMechanisms {
       if (!loaded) continue;
       const auto schedule = loaded->scenario.materialise(command.seeds.first);
       if (!schedule) continue;
+      if (needs_repair_measured(command, loaded->scenario, *schedule))
+        measured_.insert(of_.size() - 1);
       for (const auto& each : schedule->node.sync.mechanisms) names.insert(normal_name(each.name));
     }
   }
@@ -110,6 +113,10 @@ class ComparedMechanisms {
     const std::string name = about(path);
     return name.empty() ? applies_to(command_, strategy, path) : of_[strategy].contains(name);
   }
+  [[nodiscard]] bool measures_repair(std::size_t strategy) const {
+    return measured_.contains(strategy);
+  }
+
   // Text for standard error where no strategy takes it; empty where one does.
   [[nodiscard]] std::string wrong(std::string_view flag, const std::string& path) const {
     for (std::size_t s = 0; s < of_.size(); ++s) {
@@ -135,6 +142,7 @@ class ComparedMechanisms {
   const CompareRequest& command_;
   std::vector<std::set<std::string>> of_;  // by strategy
   std::string wrong_;                      // with the first that cannot be loaded
+  std::set<std::size_t> measured_;
 };
 
 Selection selection_of(const CompareRequest& command, const ComparedMechanisms& mechanisms,
@@ -142,6 +150,8 @@ Selection selection_of(const CompareRequest& command, const ComparedMechanisms& 
   Selection out = with_strategy(command, command.strategies[strategy]);
   std::erase_if(out.overrides,
                 [&](const Override& each) { return !mechanisms.takes(strategy, each.path); });
+  if (mechanisms.measures_repair(strategy))
+    out.overrides.push_back({"limits.measure-repair", "true"});
   return with_candidate(std::move(out), command, strategy);
 }
 
@@ -323,6 +333,19 @@ tl::expected<LoadedFile, std::string> load_without_strategy(Selection selection,
   return frontend.load(selection);
 }
 
+// Overrides may name a step that only the incidents have, or a setting of a system that only a
+// candidate has.
+tl::expected<LoadedFile, std::string> load_base(const CompareRequest& command,
+                                                const Frontend& frontend) {
+  Selection selection = in_first_incident(command.selection, command);
+  const auto loaded = load_without_strategy(selection, frontend);
+  if (loaded || (command.flag != "--system" && command.mixed_flags.empty())) return loaded;
+  std::erase_if(selection.overrides, [](const Override& each) {
+    return normal_name(each.path).starts_with("cluster.system.");
+  });
+  return load_without_strategy(selection, frontend);
+}
+
 // The scenario in each incident of the file, including those that --vary leaves out.
 std::vector<Scenario> in_each_incident(const CompareRequest& command,
                                        const ComparedMechanisms& mechanisms,
@@ -360,8 +383,7 @@ tl::expected<Plan, std::string> begin_plan(const CompareRequest& command,
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
   auto loaded = load_without_strategy(command.selection, frontend);
-  if (!loaded)
-    loaded = load_without_strategy(in_first_incident(command.selection, command), frontend);
+  if (!loaded) loaded = load_base(command, frontend);
   if (!loaded) return tl::unexpected(loaded.error());
   const LoadedFile& base = *loaded;
   const auto schedule = base.scenario.materialise(command.seeds.first);
@@ -380,7 +402,8 @@ tl::expected<Plan, std::string> begin_plan(const CompareRequest& command,
   out.flag = command.flag;
   if (out.flag.empty() && command.candidates.empty())
     out.strategies = {schedule ? strategy_of(*schedule, command.vary) : "the file"};
-  if (runs_own_system || out.flag == "--system") out.subject = "system";
+  const bool has_only_systems = !command.mixed_flags.empty() && command.is_external.empty();
+  if (runs_own_system || has_only_systems || out.flag == "--system") out.subject = "system";
   for (std::size_t i = 0; i < out.strategies.size(); ++i) {
     if (same_name(out.strategies[i], command.reference)) out.reference = i;
     Selection of_strategy = selection_of(command, mechanisms, i);
@@ -473,11 +496,12 @@ std::string versions_hint(CompareRequest command, const Frontend& frontend) {
 
 tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
                                                         const Frontend& frontend) {
+  add_variants(command, frontend);
   add_incidents(command, frontend);
-  const auto loaded =
-      load_without_strategy(in_first_incident(command.selection, command), frontend);
+  const auto loaded = load_base(command, frontend);
   if (!loaded) return tl::unexpected(loaded.error());
   const ComparisonQuestion& question = loaded->scenario.question();
+  use_sketches(question.candidates, command);
   for (const ComparisonQuestion::Condition& condition : question.conditions) {
     const auto is_it = [&](const auto& each) { return same_name(each.path, condition.path); };
     if (std::ranges::any_of(command.vary, is_it) ||
@@ -532,6 +556,7 @@ tl::expected<Plan, std::string> plan_comparison(const CompareRequest& command,
       !goal.has_metric && replicate_differently(*scenarios, plan->record.first_seed))
     goal.minimize = "total_day_bytes";
   plan->scenarios = *std::move(scenarios);
+  rank_by_recovery(*plan);
   return plan;
 }
 

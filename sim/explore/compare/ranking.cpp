@@ -22,7 +22,7 @@ using Kind = Defeat::Kind;
 // Whether the operator chooses it together with the strategy.
 bool is_parameter(const VariedPath& varied) {
   const std::string section = normal_name(varied.path.substr(0, varied.path.find('.')));
-  return section == "sync" || section == "replicate" || section == "fetch";
+  return varied.is_choice || section == "sync" || section == "replicate" || section == "fetch";
 }
 
 std::string candidate_name(const ComparisonRecord& record, std::size_t strategy, std::size_t cell) {
@@ -193,8 +193,12 @@ Recommendations recommend(const ComparisonRecord& record) {
   if (record.seeds == 0) return {};
   std::vector<Recommendation> conditions = ranking::conditions_of(record);
   // The default goal is about sync strategies, and needs a choice.
+  const auto has_cost = [](const ComparedRun& run) {
+    return reports::metric_of(run, "recovery_bytes").has_value();
+  };
   const bool has_choice =
-      !reports::compares_systems(record) && conditions.front().candidates.size() > 1;
+      (!reports::compares_systems(record) || std::ranges::any_of(record.runs, has_cost)) &&
+      conditions.front().candidates.size() > 1;
   if (!record.goal.is_asked && !has_choice) return {};
   for (Recommendation& condition : conditions) qualify(record, condition.candidates);
   Recommendations out;

@@ -1,4 +1,5 @@
 #include "sim/explore/enumerate/enumerate.hpp"
+#include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 
 #include <algorithm>
@@ -237,14 +238,20 @@ class Enumerator {
   void save_as_found(const Group& group) {
     FailureOrigin from = provenance_of(group);
     const Schedule schedule = schedule_of(group);
-    if (runs_programs(schedule)) {  // a group does not keep its hashes
+    std::string reseeded;
+    if (!capabilities_of(schedule).is_predictable) {  // a group does not keep its hashes
       Workers worker({.patience = options_.patience}, trial_work(options_.run));
       const auto answer = ask(worker, task_of_schedule(schedule));
-      if (answer) from.hashes = trial_of(schedule.seed, *answer).hashes;
+      const Trial trial = answer ? trial_of(schedule.seed, *answer) : Trial{};
+      from.hashes = trial.hashes;
+      if (!options_.shrinks) {
+        reseeded = reseeded_line(worker, schedule, group.signature, trial.events,
+                                 {options_.reseeds, options_.interrupted});
+      }
     }
     const std::string yaml =
         failure_file(schedule, from, {"Found by `rejoin enumerate`; not shrunk."}, {}, nullptr);
-    const bool is_saved = went_well(findings_.save_schedule(group.signature, yaml));
+    const bool is_saved = went_well(findings_.save_schedule(group.signature, yaml + reseeded));
     out_.kept.push_back({.file = is_saved ? from.folder + "/schedule.yaml" : "", .shrunk_to = {}});
   }
 
@@ -269,6 +276,9 @@ class Enumerator {
     const std::string origin = "Found by enumerating " + options_.file + ".";
     if (went_well(save_with_trace(*found, from, origin, vocabulary_, workers, findings_))) {
       kept.file = from.folder + "/shrunk.yaml";
+      (void)went_well(
+          add_reseeded_runs({kept.file, found->schedule, signature, found->trial.events}, workers,
+                            findings_, {options_.reseeds, options_.interrupted}));
       kept.cause = found->trial.cause_of(signature);
       if (options_.explains && !options_.interrupted())
         complete_cause(workers, found->schedule, signature, kept.cause);

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "model/records/citations.hpp"
+#include "model/records/value_trace.hpp"
 #include "model/text/cause_text.hpp"
 #include "model/unmet.hpp"
 #include "sim/explore/explain/recording.hpp"
@@ -94,10 +95,8 @@ class ChainMaker {
   Explanation::Chain make() {
     add_faults();
     add_evidence();
-    for (const Operation* operation : operations_) {
-      add_messages(*operation);
-      if (!run_.record.shows_keys) add_missing_sync(*operation);
-    }
+    for (const Operation* operation : operations_)
+      run_.record.values == nullptr ? add_messages(*operation) : add_value(*operation);
     for (const WriteLoss& loss : losses_) remark(Rank::essential, loss.at, "lost", loss.text);
     add_facts();
     if (operations_.empty()) {
@@ -271,8 +270,8 @@ class ChainMaker {
     return event;
   }
 
-  // Values are named after their requests, so a write shows in the bytes of any system that does
-  // not compress or encrypt them. Of messages that are sent again, the first of each fate counts.
+  // The messages of the built-in node name their requests. Of those that are sent again, the first
+  // of each fate counts.
   void add_messages(const Operation& operation) {
     const std::string name = to_name(operation.id);
     const Address client = client_address(operation.id.client);
@@ -299,17 +298,26 @@ class ChainMaker {
     }
   }
 
-  // Of a program that does not show its store, the disk still shows its syncs.
-  void add_missing_sync(const Operation& write) {
-    if (!changes_key(write.kind) || !write.returned) return;
-    const std::string node = to_name(write.served_by);
-    for (const Recording::Noted& noted : facts_) {
-      if (!is_by(noted, write.served_by) || noted.at < write.invoked) continue;
-      if (is_any<fact::SyncCompleted>(noted.fact)) return add(Rank::detail, "write", noted);
-      if (!is_any<fact::ProcessCrashed>(noted.fact) || noted.at < *write.returned) continue;
-      return remark(Rank::essential, noted.at, "lost",
-                    node + " goes down without having completed a disk sync since write " +
-                        to_name(write.id) + " began");
+  // Adds the path of a value through an external system. Of repeated events, the first counts.
+  void add_value(const Operation& write) {
+    using Seen = ValueEvent::Kind;
+    const bool is_followed = !cause_.links.empty() && cause_.links.front().request &&
+                             cause_.links.front().request->id == write.id;
+    std::set<std::tuple<Seen, Address, Address>> told;
+    for (const ValueEvent& each : run_.record.values->events) {
+      if (each.write != write.id || !each.is_certain || each.kind == Seen::sent ||
+          !told.emplace(each.kind, each.host, each.peer).second)
+        continue;
+      // It is no loss if a value that was replaced leaves the files.
+      const bool is_loss = each.kind == Seen::lost || each.kind == Seen::dropped ||
+                           (each.kind == Seen::removed && is_followed);
+      const char* const kind = is_loss ? "lost" : each.kind == Seen::received ? "message" : "write";
+      add(!is_followed ? Rank::detail
+          : is_loss    ? Rank::data
+                       : Rank::context,
+          Place::message,
+          {each.at, each.event, kind, to_text(each),
+           std::ranges::count(losses_, each.sent_at, &WriteLoss::at) != 0 && is_loss});
     }
   }
 

@@ -1,6 +1,7 @@
 #include "sim/explore/explain/explain.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 
 #include "model/system.hpp"
@@ -10,6 +11,7 @@
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/explain/searches.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/run/systems/inspection_problems.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim {
@@ -57,10 +59,13 @@ class Inquiry {
         fired_(lab.original().fired) {}
 
   void hold(const Explanation::Failure& failure) {
-    if (options_.on_cause && is_slow()) {
-      const bool is_builtin = capabilities_of(schedule_).is_predictable;
-      options_.on_cause(failure, is_builtin ? lab_.chain({}).summary : "");
-    }
+    const bool is_builtin = capabilities_of(schedule_).is_predictable;
+    const bool can_probe = !capabilities_of(schedule_).reports_internals &&
+                           !lab_.original().digest.empty() && can_inspect(schedule_);
+    const MomentSubject subject = can_probe ? lab_.moment_subject() : MomentSubject{};
+    if (options_.on_cause && is_slow())
+      options_.on_cause(failure, is_builtin ? lab_.chain({}).summary : subject.cause);
+    find_moments_of(subject);
     const auto& symptoms = lab_.original().symptoms;
     if (symptoms.contains(failure.name)) symptom_ = symptoms.at(failure.name);
     find_causes();
@@ -102,15 +107,30 @@ class Inquiry {
            (runs > kRunsMax && !capabilities_of(schedule_).is_predictable);
   }
 
-  // Whether so many more runs fit into the budget, at the pace of those so far.
-  [[nodiscard]] bool has_time_for(std::uint64_t runs) const {
+  // Whether so many more runs fit into that part of the budget, at the pace of those so far. The
+  // probes and the other runs each get kBudgetRunsMin.
+  [[nodiscard]] bool has_time_for(std::uint64_t runs, std::int64_t parts = 1) const {
     const Duration spent = std::chrono::steady_clock::now() - began_;
     const Duration needed =
-        spent + spent / static_cast<std::int64_t>(std::max<std::uint64_t>(lab_.runs(), 1)) *
-                    static_cast<std::int64_t>(runs);
+        parts *
+        (spent + spent / static_cast<std::int64_t>(std::max<std::uint64_t>(lab_.runs(), 1)) *
+                     static_cast<std::int64_t>(runs));
     if (options_.time_max) return needed < *options_.time_max;
     const std::optional<Duration> budget = default_budget(schedule_);
-    return !budget || lab_.runs() + runs <= kBudgetRunsMin || needed * options_.jobs < *budget;
+    const std::uint64_t made = lab_.runs() - (out_.moments ? out_.moments->probes : 0);
+    return !budget || made + runs <= kBudgetRunsMin || needed * options_.jobs < *budget;
+  }
+
+  // This comes first, and leaves half of the budget to the search for faults.
+  void find_moments_of(const MomentSubject& subject) {
+    lab_.announce("reading the copies in reruns");
+    auto moments = find_moments(
+        subject, {.read = std::bind_front(&Lab::probe, &lab_), .has_time_for = [this](auto runs) {
+                    return !lab_.stopped() && has_time_for(runs, 2);
+                  }});
+    if (!moments || lab_.stopped()) return;
+    moments->may_be_forwarded = !capabilities_of(schedule_).reads_own_copy;
+    out_.moments = std::move(moments);
   }
 
   // If the time runs out before the first cause is minimal, the smallest failing set is a note.

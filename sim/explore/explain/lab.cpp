@@ -3,21 +3,25 @@
 #include "model/wire.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/explore/values/value_tracer.hpp"
+#include "sim/run/reads/copy_probe.hpp"
 
 namespace rejoin::sim::explaining {
 
 struct Lab::Task {
-  enum class Kind : std::uint8_t { variant, original, tell, chain, contrast };
+  enum class Kind : std::uint8_t { variant, original, tell, chain, contrast, subject, probe };
   Kind kind{};
   Variant variant{};
   Labels labels{};  // chain: the causes; contrast: the pinned steps
   std::vector<std::uint64_t> events{};
   std::vector<Labels> minimal_sets{};
+  Key key{};  // of a probe
+  MonotonicTime at{};
   // What the lab has learned since its workers were made.
   Summary original{};
   Explanation::Failure failure{};
   std::uint64_t survives = 0;
-  REJOIN_FIELDS(kind, variant, labels, events, minimal_sets, original, failure, survives)
+  REJOIN_FIELDS(kind, variant, labels, events, minimal_sets, key, at, original, failure, survives)
 };
 
 struct Lab::Reply {
@@ -25,14 +29,22 @@ struct Lab::Reply {
   std::vector<EventTold> told{};
   Explanation::Chain chain{};
   Explanation::Contrast contrast{};
-  REJOIN_FIELDS(summary, told, chain, contrast)
+  MomentSubject subject{};
+  std::vector<ObservedCopy> copies{};
+  REJOIN_FIELDS(summary, told, chain, contrast, subject, copies)
 };
 
 Lab::Reply Lab::work(const Schedule& schedule, const ExplainOptions& given, const Task& task) {
   RunOptions options = given.run;
   const auto original = [&](MonotonicTime until) {
+    ValueTracer tracer;
+    RunOptions traced = options;
+    if (task.kind == Task::Kind::chain || task.kind == Task::Kind::subject)
+      tracer.attach(schedule, traced);
     Recording run =
-        record_run(schedule_of(schedule, {.events_max = task.survives}, {}, {}), options, until);
+        record_run(schedule_of(schedule, {.events_max = task.survives}, {}, {}), traced, until,
+                   /*with_picture=*/task.kind != Task::Kind::subject);
+    tracer.add_to(run.record);
     if (given.finish) given.finish(run.record);
     run.summary.failures = summary_of(run.record).failures;
     for (const Explanation::Failure& each : run.summary.failures)
@@ -54,6 +66,13 @@ Lab::Reply Lab::work(const Schedule& schedule, const ExplainOptions& given, cons
       for (const std::uint64_t event : task.events)
         out.told.push_back({run.time_of(event), told_event(run, event)});
       return out;
+    }
+    case Task::Kind::subject:
+      return {.subject = explaining::moment_subject(schedule, original({}).record, task.failure)};
+    case Task::Kind::probe: {
+      CopyProbe probe{.key = task.key, .at = task.at};
+      (void)run(schedule, {.dispatch = options.dispatch, .verdict_only = true, .probe = &probe});
+      return {.copies = std::move(probe.copies)};
     }
     case Task::Kind::contrast:
       break;
@@ -164,6 +183,22 @@ std::vector<EventTold> Lab::tell(const std::vector<std::uint64_t>& events) {
 
 Explanation::Chain Lab::chain(const Labels& causes, const std::vector<Labels>& minimal_sets) {
   return ask({.kind = Task::Kind::chain, .labels = causes, .minimal_sets = minimal_sets}).chain;
+}
+
+MomentSubject Lab::moment_subject() {
+  return ask({.kind = Task::Kind::subject}).subject;
+}
+
+std::vector<ObservedCopy> Lab::probe(const Key& key, const std::vector<MonotonicTime>& instants) {
+  std::vector<Task> tasks;
+  tasks.reserve(instants.size());
+  for (const MonotonicTime at : instants)
+    tasks.push_back({.kind = Task::Kind::probe, .key = key, .at = at});
+  std::vector<ObservedCopy> out;
+  ask(tasks, [&out](std::size_t /*task*/, const Reply& reply) {
+    out.insert(out.end(), reply.copies.begin(), reply.copies.end());
+  });
+  return out;
 }
 
 Explanation::Contrast Lab::contrast(const Variant& twin, const Labels& pinned) {

@@ -10,6 +10,7 @@
 
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/explain/variant.hpp"
+#include "sim/explore/values/moments.hpp"
 #include "sim/explore/workers.hpp"
 
 namespace rejoin::sim::explaining {
@@ -37,6 +38,10 @@ class Lab {
   [[nodiscard]] std::vector<EventTold> tell(const std::vector<std::uint64_t>& events);
   [[nodiscard]] Explanation::Chain chain(const Labels& causes,
                                          const std::vector<Labels>& minimal_sets = {});
+  // These two are only for an external system.
+  [[nodiscard]] MomentSubject moment_subject();
+  [[nodiscard]] std::vector<ObservedCopy> probe(const Key& key,
+                                                const std::vector<MonotonicTime>& instants);
   [[nodiscard]] Explanation::Contrast contrast(const Variant& twin, const Labels& pinned);
 
   void announce(std::string doing) { doing_ = std::move(doing); }

@@ -5,6 +5,7 @@
 
 #include "model/input_error.hpp"
 #include "model/system.hpp"
+#include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/explore/fuzz/saved_failures.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/coverage.hpp"
@@ -66,6 +67,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     }
     result_.record.is_nemesis_idle = has_nemesis_ && tally_.ran != 0 && tally_.drawn_faults == 0;
     if (options_.shrinks) shrink_all();
+    for (const Group& each : groups_) {
+      if (each.schedule) reseed({each.report.saved, *each.schedule, each.signature, each.events});
+    }
     if (options_.explains) explain_all();
     if (no_process()) fail("cannot start a process for the runs");
     if (journal_.failure()) fail(*journal_.failure());
@@ -161,6 +165,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     FailureGroup report;
     std::optional<Schedule> schedule;  // the smallest that shows it; none: nothing can be saved
     bool minimal = false;              // it is known to be
+    std::uint64_t events = 0;          // of a run of that schedule
   };
   using Saved = SavedFailures::Replay;
 
@@ -206,7 +211,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   void replay_saved() {
     for (const Findings::Saved& saved : findings_.saved()) {
       if (options_.interrupted() || no_process()) break;
-      saved_.replay(saved, workers_);
+      saved_.replay(saved, workers_, options_.interrupted);
     }
     result_.record.not_replayed = saved_.skipped();
     for (Saved& saved : saved_.replayed()) {
@@ -299,7 +304,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
                              .reproduce = {},
                              .code = signature.code,
                              .cause = trial.cause_of(signature)},
-                  .schedule = {}};
+                  .schedule = {},
+                  .events = trial.events};
       save_as_found(group, trial);
       groups_.push_back(std::move(group));
     }
@@ -391,6 +397,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     std::string file;  // empty: what is there stays
     std::optional<Schedule> schedule{};
     ReportedCause cause{};
+    std::uint64_t events = 0;
   };
 
   void shrink_group(Group& group) {
@@ -402,6 +409,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     if (smaller.file.empty()) return;
     point_at(group, smaller.file);
     group.schedule = smaller.schedule;
+    group.events = smaller.events;
     group.report.cause = smaller.cause;
   }
 
@@ -415,6 +423,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     saved.schedule = smaller.schedule;
     saved.report.cause = smaller.cause;
     if (options_.reproduce) saved.report.reproduce = options_.reproduce(smaller.file);
+    reseed({smaller.file, *saved.schedule, *saved.shows, smaller.events});
   }
 
   Smaller shrunk(const Schedule& schedule, const Signature& signature, std::uint64_t seed) {
@@ -452,8 +461,15 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       out.file = findings_.folder_of(signature) + "/shrunk.yaml";
       out.schedule = found->schedule;
       out.cause = found->trial.cause_of(signature);
+      out.events = found->trial.events;
     }
     return out;
+  }
+
+  void reseed(const SavedRun& saved) {
+    if (options_.interrupted() || no_process()) return;
+    const ReseedOptions options{options_.reseeds, options_.interrupted};
+    if (const auto problem = add_reseeded_runs(saved, workers_, findings_, options)) fail(*problem);
   }
 
   // This follows shrinking, so that each cause is that of the file which the report names.

@@ -70,7 +70,8 @@ struct FuzzOptions {
   // Runs the range on other machines; false: it failed, and says why itself. Empty: it runs here.
   std::function<bool(ChunkListener&)> elsewhere = {};
   std::function<void(const SeedChunk&)> on_chunk = {};  // instead of on_trial for its seeds
-  bool explains = false;  // Each saved failure is run again to find its cause.
+  bool explains = false;                   // Each saved failure is run again to find its cause.
+  std::optional<std::uint32_t> reseeds{};  // of a saved failure of an external system (reseeds.hpp)
 };
 
 // What a campaign needs on disk, found out before the first seed.

@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "model/text/listing.hpp"
+#include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 
@@ -49,7 +51,8 @@ SavedFailures::Loaded SavedFailures::load(const Findings::Saved& saved) const {
   return out;
 }
 
-void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
+void SavedFailures::replay(const Findings::Saved& saved, Workers& workers,
+                           const std::function<bool()>& stop) {
   const Loaded loaded = load(saved);
   const bool was_undecided = found_broke(loaded.yaml) == kUnknownFinding;
   if (!loaded.mismatch.empty()) {
@@ -59,7 +62,19 @@ void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
                         .was_undecided = was_undecided});
     return;
   }
-  run(saved, loaded, workers, replayed_.emplace_back());
+  Replay& out = replayed_.emplace_back();
+  run(saved, loaded, workers, out);
+  if (out.report.outcome != ReplayedFailure::Outcome::mended) return;
+  const auto scenario = load_scenario(saved.file, vocabulary_);
+  const auto check = scenario ? check_fix(workers, *scenario, *out.schedule, stop) : std::nullopt;
+  if (!check) return;
+  out.report.reseeded = {check->runs, check->failed_before, check->failed_now, check->is_weak()};
+  if (check->first_failure) {
+    out.report.outcome = ReplayedFailure::Outcome::fails;
+    out.report.is_outdated = false;
+    out.report.says.clear();
+  }
+  append_item(out.report.says, to_text(*check), "; ");
 }
 
 void SavedFailures::catch_up(const Signature& signature, Workers& workers) {

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -34,8 +35,9 @@ class SavedFailures {
     bool minimal = false;
     std::optional<Signature> reported{};  // This is the failure that `report` describes.
   };
-  // Runs the file, and adds the result to replayed() or skipped().
-  void replay(const Findings::Saved& saved, Workers& workers);
+  // Runs the file, and adds the result to replayed() or skipped(). If it passes, this repeats its
+  // reseeded runs (reseeds.hpp), unless `stop` says so.
+  void replay(const Findings::Saved& saved, Workers& workers, const std::function<bool()>& stop);
   [[nodiscard]] std::vector<Replay>& replayed() { return replayed_; }
   [[nodiscard]] const std::vector<SkippedFailure>& skipped() const { return skipped_; }
   // For each replay that ran other programs or libraries than were saved.

@@ -18,6 +18,7 @@
 #include "sim/linux/file_keeper.hpp"
 #include "sim/linux/filesystem/export.hpp"
 #include "sim/linux/filesystem/path_resolution.hpp"
+#include "sim/linux/filesystem/storage/shown_files.hpp"
 #include "sim/linux/network/tcp/tcp.hpp"
 #include "sim/linux/tracer/processor.hpp"
 #include "sim/os/code_witness.hpp"
@@ -184,6 +185,15 @@ void GuestNode::on_run_end() {
                  *request);
   }
   checks_buffers_ = false;
+}
+
+void GuestNode::list_files(FileChange::Kind kind) {
+  for (const DentryPtr& each : files_.changed()) {
+    const std::shared_ptr<Contents>& contents = each->inode->contents;
+    if (contents == nullptr || contents->stored() == nullptr) continue;
+    show_whole(hardware_, *contents->stored(), {.kind = kind, .path = each->path()},
+               has_read_disk_);
+  }
 }
 
 CoreRequest* GuestNode::core_request(bool is_at_crash) const {

@@ -452,7 +452,8 @@ std::vector<ParamSpec> params() {
          [](const SystemOptions& options) { return templates_of(options, kCommandParams); },
      .has_tcp = true,
      .describe_message = describe_packet,
-     .capabilities = capabilities});
+     .capabilities = capabilities,
+     .inspect_packet = inspect_packet});
 
 }  // namespace
 

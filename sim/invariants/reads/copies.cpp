@@ -194,6 +194,16 @@ KeyState state_of_key(const Key& key, const CopyReads& reads, const ReplicaCensu
   return key_copies::Assessment(key, reads, census, world).run();
 }
 
+CopyAnswer answer_of(const CopyRead& copy) {
+  using Kind = CopyAnswer::Kind;
+  const Operation& read = copy.read;
+  if (copy.disowns) return {.kind = Kind::not_owner};
+  if (!is_answered_read(read)) return {.kind = Kind::no_answer, .quote = copy.why};
+  if (read.result == ResultKind::not_found) return {.kind = Kind::not_found};
+  return {.kind = Kind::value,
+          .write = read.observed.empty() ? RequestId{} : read.observed.front()};
+}
+
 const Operation* write_missed_by(const Operation& read, const World& world) {
   return world.missed_write(read.key, read.observed, kForever);
 }

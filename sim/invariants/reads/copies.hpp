@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "model/records/value_trace.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -67,6 +68,8 @@ struct KeyState {
                                     const ReplicaCensus& census, const World& world);
 // The acknowledged write that an answer is older than, or null.
 [[nodiscard]] const Operation* write_missed_by(const Operation& read, const World& world);
+[[nodiscard]] CopyAnswer answer_of(const CopyRead& copy);
+
 // `node-3 refused a direct read of key-1 (503 Service Unavailable)`
 [[nodiscard]] std::string unread_text(const CopyRead& copy);
 

@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 #include <algorithm>
 #include "sim/linux/captures.hpp"
+#include "sim/linux/network/message_names.hpp"
 #include "sim/linux/network/tcp/segment.hpp"
 
 namespace rejoin::sim::real {
@@ -167,6 +168,28 @@ std::string describe_packet(std::string_view datagram) {
     if (segment->has(flag.own)) flags += flag.letter;
   }
   return "TCP " + route + " [" + flags + "]" + payload(segment->data);
+}
+
+std::optional<PacketInfo> inspect_packet(std::string_view datagram) {
+  const std::optional<IpPacket> packet = decode_packet(datagram);
+  if (!packet || datagram.front() != 1) return std::nullopt;
+  // An ICMP message only quotes a datagram that nobody took.
+  PacketInfo out{.data_offset = datagram.size() -
+                                (packet->protocol == IPPROTO_UDP ? packet->payload.size() : 0)};
+  const auto segment =
+      packet->protocol == IPPROTO_TCP ? tcp::decode_segment(packet->payload) : std::nullopt;
+  if (!segment) return out;
+  out = {.data_offset = datagram.size() - segment->data.size(),
+         .request = name_of_bytes(segment->data),
+         .is_segment = true,
+         .from_port = packet->from.port,
+         .to_port = packet->to.port,
+         .sequence = segment->sequence,
+         .opens = segment->has(tcp::Segment::kSyn),
+         .closes = segment->has(tcp::Segment::kFin),
+         .resets = segment->has(tcp::Segment::kReset)};
+  if (out.request == "bytes" || segment->data.starts_with("HTTP/")) out.request.clear();
+  return out;
 }
 
 // pcap-savefile(5), with nanoseconds and LINKTYPE_RAW.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 #include "model/schedule.hpp"
 #include "sim/kernel/kernel.hpp"
@@ -34,6 +35,9 @@ class EventLoop {
   // Returns the reason why advance() has failed.
   [[nodiscard]] End stop_reason() const { return is_aborted_ ? End::aborted : bound(); }
 
+  // Lowers the bound on time for good.
+  void stop_after(MonotonicTime time) { time_max_ = stop_.emplace(time.time_since_epoch()); }
+
   void abort() { is_aborted_ = true; }
   [[nodiscard]] bool is_aborted() const { return is_aborted_; }
 
@@ -42,7 +46,7 @@ class EventLoop {
   void allow_wait_until(MonotonicTime time) {
     const Limits usual;
     if (limits_.events == usual.events) events_max_ = 40 * usual.events;
-    if (limits_.virtual_time == usual.virtual_time)
+    if (limits_.virtual_time == usual.virtual_time && !stop_)
       time_max_ = std::max(time_max_, time.time_since_epoch() + usual.virtual_time);
   }
 
@@ -51,6 +55,7 @@ class EventLoop {
   const Limits& limits_;
   std::uint64_t events_max_ = limits_.events;
   Duration time_max_ = limits_.virtual_time;
+  std::optional<Duration> stop_;
   bool is_aborted_ = false;
 };
 

@@ -22,7 +22,8 @@
 
 namespace rejoin::sim {
 
-class System;  // sim/run/systems/system.hpp
+class System;     // sim/run/systems/system.hpp
+struct CopyRead;  // sim/invariants/reads/copies.hpp
 
 // Valid from RunObserver::on_start to RunObserver::on_end.
 struct RunView {
@@ -37,6 +38,9 @@ class RunObserver : public TraceSink {
   // Both are asked once, before the run starts.
   [[nodiscard]] virtual FactSet interests() const { return {}; }
   [[nodiscard]] virtual bool wants_trace() const { return false; }
+  // Whether on_start forgets an earlier run. A run of programs may have to start again, and without
+  // this, a run without observers has to find that out first.
+  [[nodiscard]] virtual bool can_start_over() const { return false; }
 
   virtual void on_start(const RunView& /*run*/) {}
   // For each fact in interests(), after the checkers and the shadow state have processed it.
@@ -49,6 +53,8 @@ class RunObserver : public TraceSink {
   virtual void on_injected(const Step&, const std::string& /*says*/, const Injection&) {}
   // When the last operation of a step has ended, also in the background, and when that began.
   virtual void on_drained(const Step&, MonotonicTime /*last_invoked*/) {}
+  // The run itself has read a copy of an external system. That is not part of the history.
+  virtual void on_direct_read(const CopyRead& /*copy*/) {}
   // After the verdict.
   virtual void on_end(const RunRecord& /*record*/) {}
 
@@ -70,7 +76,10 @@ class Observers final : private TraceSink {
       if (interests.contains(kind)) by_fact_[kind].push_back(&observer);
     }
   }
-  void add_trace(TraceSink& sink) { traces_.push_back(&sink); }
+  void add_trace(TraceSink& sink) {
+    traces_.push_back(&sink);
+    wants_files_ = wants_files_ || sink.wants_files();
+  }
   // The sink for the kernel, or null if none is needed. Add all traced observers first.
   [[nodiscard]] TraceSink* trace() {
     if (traces_.size() > 1) return this;
@@ -111,9 +120,15 @@ class Observers final : private TraceSink {
   void on_crossing(MonotonicTime at, std::uint64_t event, const Crossing& crossing) override {
     for (TraceSink* each : traces_) each->on_crossing(at, event, crossing);
   }
+  void on_file(MonotonicTime at, std::uint64_t event, Address host,
+               const FileChange& change) override {
+    for (TraceSink* each : traces_) each->on_file(at, event, host, change);
+  }
+  [[nodiscard]] bool wants_files() const override { return wants_files_; }
 
   std::vector<RunObserver*> all_;
   std::vector<TraceSink*> traces_;
+  bool wants_files_ = false;
   std::array<std::vector<RunObserver*>, std::variant_size_v<Fact>> by_fact_;
 };
 

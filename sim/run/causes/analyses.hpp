@@ -107,6 +107,7 @@ struct Circumstances {
   const Operation* read = nullptr;
   NodeId node;
   MonotonicTime symptom{};
+  Links known{};  // The outages and faults that these links name are left out.
 };
 [[nodiscard]] Links circumstances(const Case& run, const Circumstances& about);
 

@@ -1,6 +1,7 @@
 // Lists the faults around a failure. This needs only the timeline, so it serves every system.
 #include <algorithm>
 
+#include "model/operator.hpp"
 #include "model/text/listing.hpp"
 #include "sim/run/causes/analyses.hpp"
 
@@ -49,6 +50,13 @@ std::vector<Outage> earlier_outages(const Case& run, NodeId node, MonotonicTime 
   return out;
 }
 
+bool is_named(const Links& known, const std::string& step, std::optional<NodeId> node = {}) {
+  return std::ranges::any_of(known, [&](const CauseLink& each) {
+    return std::ranges::count(each.steps, step) != 0 &&
+           (!node || std::ranges::count(each.hosts, host_of(*node)) != 0);
+  });
+}
+
 void add_list(Links& out, const std::optional<CauseLink>& heading,
               const std::vector<Links>& items) {
   Links list;
@@ -69,6 +77,11 @@ CauseLink outage_link(const Case& run, const Outage& outage, MonotonicTime now) 
     out.until = outage.until;
   }
   if (!outage.halt.empty()) out.kind = Kind::halted;
+  const auto was_stopped = [&outage](const Diagnosis& each) {
+    return each.code == "leave-without-exit" && each.field("node") == to_name(outage.node);
+  };
+  if (outage.halt == kHasLeft && std::ranges::any_of(run.record.diagnoses, was_stopped))
+    out.quote = "it did not finish leaving in time, and was stopped";
   run.blame(out, outage.step);
   return out;
 }
@@ -91,6 +104,7 @@ Links circumstances(const Case& run, const Circumstances& about) {
   std::vector<Links> then;
   std::vector<Links> later;
   for (const Outage& each : outages) {
+    if (is_named(about.known, each.step, each.node)) continue;
     const bool is_needed = subject == nullptr && !run.minimal_sets.empty() && !each.step.empty();
     Links links = outage_with_losses(run, each, about.symptom);
     if (each.node == server) {
@@ -104,7 +118,7 @@ Links circumstances(const Case& run, const Circumstances& about) {
   }
   for (const FaultRecord& each : run.record.faults) {
     if (each.at > time.until || each.until <= time.from || each.did == 0 ||
-        !run.may_blame(each.label) ||
+        !run.may_blame(each.label) || is_named(about.known, each.label) ||
         std::ranges::count(run.record.outages, each.label, &Outage::step) != 0)
       continue;
     CauseLink fault{.kind = Kind::fault,
@@ -122,9 +136,10 @@ Links circumstances(const Case& run, const Circumstances& about) {
            nearest);
   std::optional<CauseLink> heading;
   if (subject != nullptr)
-    heading = {
-        .kind = changes_key(subject->kind) && out.empty() ? Kind::at_that_time : Kind::at_time,
-        .at = time.from};
+    heading = {.kind = changes_key(subject->kind) && out.empty() && about.known.empty()
+                           ? Kind::at_that_time
+                           : Kind::at_time,
+               .at = time.from};
   add_list(out, heading, then);
   add_list(out, CauseLink{.kind = Kind::afterwards}, later);
   return out;

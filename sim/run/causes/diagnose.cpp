@@ -10,6 +10,7 @@
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/causes/analyses.hpp"
 #include "sim/run/causes/subjects.hpp"
+#include "sim/run/causes/values/write_path.hpp"
 
 namespace rejoin::sim::why {
 
@@ -37,9 +38,11 @@ class Diagnoser {
 
   [[nodiscard]] Links evidence() const {
     if (is_too_rare()) return tree({.kind = Kind::too_rare, .at = symptom_, .name = about_.name});
-    if (run_.log == nullptr || !run_.log->world().shows_stores()) return of_timeline({});
-    if (run_.provenance == nullptr)
-      return of_timeline(about_.is_about_time ? Links{} : with_origins(run_, of_data()));
+    if (run_.log == nullptr || !run_.log->world().shows_stores()) return of_values();
+    if (run_.provenance == nullptr) {
+      const Links stored = about_.is_about_time ? Links{} : with_origins(run_, of_data());
+      return stored.empty() ? of_values() : of_timeline(stored);
+    }
     // The first analysis that has evidence gives the cause.
     for (const auto analysis :
          {&Diagnoser::of_rule, &Diagnoser::of_second_cluster, &Diagnoser::of_waiting,
@@ -405,6 +408,26 @@ class Diagnoser {
 
   // ---- The timeline ----
 
+  // Follows the write through the bytes of an external system, if its run was traced.
+  [[nodiscard]] Links of_values() const {
+    const auto followed = run_.record.values == nullptr
+                              ? std::nullopt
+                              : followed_write(run_, failure_, violation_, symptom_);
+    Links out = followed ? path_of(run_, *followed, symptom_) : Links{};
+    if (out.empty()) return of_timeline({});
+    append(out, circumstances(run_, {.subject = followed->write,
+                                     .read = answered_read(),
+                                     .node = followed->node,
+                                     .symptom = symptom_,
+                                     .known = out}));
+    return out;
+  }
+
+  [[nodiscard]] const Operation* answered_read() const {
+    const Operation* const read = operation("read");
+    return read != nullptr && is_answered_read(*read) ? read : nullptr;
+  }
+
   // Adds the faults of that time to what is known of an external system's write.
   [[nodiscard]] Links of_timeline(Links known) const {
     if (reaches_fault(known)) return known;
@@ -413,14 +436,12 @@ class Diagnoser {
       return each->invoked <= symptom_ && (about_.is_about_time || changes_key(each->kind));
     });
     const Operation* const subject = first == named_.end() ? nullptr : *first;
-    const Operation* const read = operation("read");
     if (known.empty() && subject != nullptr && changes_key(subject->kind))
       known = tree(opening(*subject));
-    append(known,
-           circumstances(run_, {.subject = subject,
-                                .read = read != nullptr && is_answered_read(*read) ? read : nullptr,
-                                .node = violation_ == nullptr ? NodeId() : violation_->node,
-                                .symptom = symptom_}));
+    append(known, circumstances(run_, {.subject = subject,
+                                       .read = answered_read(),
+                                       .node = violation_ == nullptr ? NodeId() : violation_->node,
+                                       .symptom = symptom_}));
     return known;
   }
 

@@ -33,10 +33,12 @@ bool Convergence::is_ended_by_scenario(std::string_view label) const {
   });
 }
 
+MonotonicTime Convergence::began() const {
+  return last_repair_ >= recovery_ ? std::max(last_fault_, recovery_) : last_fault_;
+}
+
 Duration Convergence::time() const {
-  const MonotonicTime from =
-      last_repair_ >= recovery_ ? std::max(last_fault_, recovery_) : last_fault_;
-  return std::max(Duration(), last_repair_ - from);
+  return std::max(Duration(), last_repair_ - began());
 }
 
 }  // namespace rejoin::sim

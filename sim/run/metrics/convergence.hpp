@@ -36,6 +36,17 @@ class Convergence {
     }
   }
 
+  // For a system whose repairs are known only by their effect.
+  void on_repair(MonotonicTime at) { last_repair_ = at; }
+
+  // Whether a fault that may count began or ended at that time.
+  [[nodiscard]] bool has_changed_at(MonotonicTime at) const {
+    return last_fault_ == at || recovery_ == at;
+  }
+  // Without the end of a background condition.
+  [[nodiscard]] MonotonicTime last_fault() const { return last_fault_; }
+  // The time from which it counts.
+  [[nodiscard]] MonotonicTime began() const;
   // Zero if no repair wrote after the last fault.
   [[nodiscard]] Duration time() const;
 

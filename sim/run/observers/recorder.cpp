@@ -506,7 +506,7 @@ void Recorder::add_metrics(const WriteTally& writes) {
   }
   const bool converged = counts_["stale_keys"] == 0 && counts_["missing_keys"] == 0;
   for (const MetricSpec& metric : metric_specs()) {
-    if (metric.of == MetricOf::workload || metric.of == MetricOf::cost) continue;
+    if (metric.of >= MetricOf::workload) continue;  // Other observers add those.
     const std::uint64_t* const count = counts_.find(metric.name);
     record_.metrics.emplace_hint(record_.metrics.end(), metric.name,
                                  count == nullptr ? 0 : static_cast<std::int64_t>(*count));

@@ -11,9 +11,10 @@
 namespace rejoin::sim {
 
 Inspector::Inspector(ClusterSlot& cluster, Kernel& kernel, const World& world,
-                     const std::function<bool()>& has_faults)
+                     const std::function<bool()>& has_faults, const Observers& observers)
     : cluster_(cluster),
       schedule_(*cluster.schedule),
+      observers_(observers),
       prober_(cluster, kernel, world, has_faults,
               [this](const CopyReads& reads) { witness(reads); }),
       claims_(schedule_.cluster.copies == 0 || schedule_.cluster.copies >= world.copies_wanted()) {
@@ -88,6 +89,7 @@ void Inspector::witness(const CopyReads& reads) {
   if (guard_.is_node_leaving()) claims_.on_disturbance(prober_.now());
   for (const CopyRead& each : reads) {
     claims_.observe(each, prober_.world(), {prober_.now(), prober_.kernel().events()});
+    observers_.notify(&RunObserver::on_direct_read, each);
   }
   if (prober_.shows_owners()) claims_.on_owners_known();
   has_false_claim_ = has_false_claim_ || (checks_claims_ && !claims_.findings().empty());
@@ -107,6 +109,24 @@ void Inspector::find_owners(std::vector<Key> keys, const std::function<void()>& 
       owners_[key] = *each.owners;
     }
     find_owners(keys, done);
+  });
+}
+
+void Inspector::read_copies(CopyProbe& probe, const std::function<void()>& done) {
+  const auto take = [&probe, done](const CopyReads& reads) {
+    // A late answer says nothing about the instant of the probe.
+    constexpr Duration kLate = 100ms;
+    probe.copies.clear();
+    for (const CopyRead& each : reads) {
+      const bool is_late = each.read.returned > probe.at + kLate;
+      probe.copies.push_back({each.read.via,
+                              is_late ? CopyAnswer{CopyAnswer::Kind::no_answer} : answer_of(each),
+                              probe.at, probe.at});
+    }
+    done();
+  };
+  prober_.after(std::max<Duration>(probe.at - prober_.now(), 0ns), [this, &probe, take] {
+    prober_.read_key(probe.key, prober_.replicas(), take, Prober::Lists::of_all);
   });
 }
 

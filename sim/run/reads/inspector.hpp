@@ -9,7 +9,9 @@
 #include <optional>
 
 #include "sim/run/base/observer.hpp"
+#include "sim/run/reads/convergence_watch.hpp"
 #include "sim/run/reads/copy_guard.hpp"
+#include "sim/run/reads/copy_probe.hpp"
 #include "sim/run/reads/return_watch.hpp"
 
 namespace rejoin::sim {
@@ -17,7 +19,7 @@ namespace rejoin::sim {
 class Inspector final : public RunObserver {
  public:
   Inspector(ClusterSlot& cluster, Kernel& kernel, const World& world,
-            const std::function<bool()>& has_faults);
+            const std::function<bool()>& has_faults, const Observers& observers);
 
   [[nodiscard]] FactSet interests() const override;
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
@@ -41,6 +43,16 @@ class Inspector final : public RunObserver {
   // Whether a claim has turned out to be false.
   [[nodiscard]] bool has_false_claim() const { return has_false_claim_; }
 
+  // Starts to measure the time until the replicas agree. See ConvergenceWatch for the arguments.
+  void watch_convergence(RecoveryCost& cost, std::function<bool()> is_fault_timed) {
+    watch_.emplace(prober_, cost, std::move(is_fault_timed));
+  }
+  // Null without that.
+  [[nodiscard]] ConvergenceWatch* watch() { return watch_ ? &*watch_ : nullptr; }
+
+  // Fills in the probe's copies, at its time.
+  void read_copies(CopyProbe& probe, const std::function<void()>& done);
+
   // `is_complete` says that the run has ended with `converge`.
   void add_warnings(RunRecord& record, bool is_complete) const;
 
@@ -53,10 +65,12 @@ class Inspector final : public RunObserver {
 
   ClusterSlot& cluster_;
   const Schedule& schedule_;
+  const Observers& observers_;
   Prober prober_;
   RepairClaims claims_;
   ReturnWatch returns_{prober_, claims_};
   CopyGuard guard_{prober_};
+  std::optional<ConvergenceWatch> watch_;
   bool checks_loss_ = false;
   bool checks_agreement_ = false;
   bool checks_claims_ = false;

@@ -23,9 +23,20 @@ End Recovery::run(const Inputs& inputs) {
   End end = settle(inputs);
   if (end == End::settled) end = retry_final_reads(inputs);
   const bool has_recovered = end == End::settled || end == End::cut_short;
-  if (!has_recovered || inspector == nullptr || !inspector->has_final_check()) return end;
-  inspector->converge([this](bool /*is_violated*/) { has_read_replicas_ = true; });
-  while (!has_read_replicas_) {
+  if (!has_recovered || inspector == nullptr) return end;
+  ConvergenceWatch* const watch = inspector->watch();
+  while (watch != nullptr && watch->is_waiting() &&
+         kernel_.now() < watch->last_fault() + inputs.options.repair_deadline) {
+    if (!loop_.advance()) return loop_.stop_reason();
+  }
+  if (inspector->has_final_check()) {
+    inspector->converge([this](bool /*is_violated*/) { has_read_replicas_ = true; });
+    while (!has_read_replicas_) {
+      if (!loop_.advance()) return loop_.stop_reason();
+    }
+  }
+  if (watch != nullptr) watch->finish();
+  while (watch != nullptr && watch->is_waiting()) {
     if (!loop_.advance()) return loop_.stop_reason();
   }
   return end;

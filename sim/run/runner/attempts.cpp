@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "model/records/run_events.hpp"
+#include "sim/run/base/observer.hpp"
 #include "sim/run/causes/why.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/run/observers/sightings.hpp"
@@ -59,6 +60,10 @@ std::function<void()> restorer_of(T* output) {
   return [output, before = *output] { *output = before; };
 }
 
+bool can_start_over(const RunOptions& options) {
+  return std::ranges::all_of(options.observers, &RunObserver::can_start_over);
+}
+
 RunRecord repeat(const Schedule& schedule, RunOptions options, const Attempt& attempt,
                  std::set<std::uint64_t>& turns) {
   const auto restorers = {restorer_of(options.events), restorer_of(options.unexplained),
@@ -69,7 +74,7 @@ RunRecord repeat(const Schedule& schedule, RunOptions options, const Attempt& at
   for (;;) {
     const std::unique_ptr<System> system = system_of(schedule);
     KnownSpins& spins = system->cluster_slot()->spins;
-    spins = {.turns = turns, .is_exact = options.observers.empty()};
+    spins = {.turns = turns, .is_exact = can_start_over(options)};
     trace.begin(spins);
     RunRecord record = attempt(*system, options);
     if (!spins.must_restart) return record;
@@ -84,8 +89,8 @@ RunRecord repeat(const Schedule& schedule, RunOptions options, const Attempt& at
 RunRecord run_in_attempts(const Schedule& schedule, const RunOptions& options,
                           const Attempt& attempt) {
   std::set<std::uint64_t> turns;
-  // Observers cannot be reset, so a run without them finds the spins first.
-  if (!options.observers.empty()) {
+  // If an observer cannot be reset, a run without observers finds the spins first.
+  if (!attempts::can_start_over(options)) {
     (void)attempts::repeat(
         schedule, {.dispatch = options.dispatch, .weather = options.weather, .verdict_only = true},
         attempt, turns);

@@ -2,6 +2,8 @@
 
 #include "model/system.hpp"
 #include "sim/run/causes/provenance.hpp"
+#include "sim/run/reads/convergence_watch.hpp"
+#include "sim/run/systems/own_replica.hpp"
 
 namespace rejoin::sim {
 
@@ -30,6 +32,15 @@ ObserverSet::ObserverSet(const RunView& run, const RunOptions& options, const Ju
     if (options.incidents) all.add(incidents.emplace(run, record));
     if (options.costs || Costs::are_needed_by(run.schedule))
       all.add(costs.emplace(run, *run.system));
+    if (costs)
+      all.add(
+          recovery_cost.emplace(run, RecoveryCost::Sources{.repairs = &costs->ledger().sums()}));
+  } else if (!capabilities_of(run.schedule).reports_internals &&
+             obstacle_to_watching(run.schedule).empty()) {
+    const auto payload_bytes = [](ByteView frame) {
+      return std::uint64_t{open_message(frame).data.size()};
+    };
+    all.add(recovery_cost.emplace(run, RecoveryCost::Sources{.payload_bytes = payload_bytes}));
   }
   if (options.measurements != nullptr && !options.measurements->empty()) {
     all.add(sampler.emplace(run, *options.measurements));

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "sim/run/metrics/cluster_metrics.hpp"
+#include "sim/run/metrics/recovery_cost.hpp"
 #include "sim/run/observers/activity.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/incidents.hpp"
@@ -43,6 +44,7 @@ struct ObserverSet {
   std::unique_ptr<RunObserver> features;
   std::optional<ClusterMetrics> cluster_metrics;
   std::optional<Costs> costs;
+  std::optional<RecoveryCost> recovery_cost;
   std::optional<IncidentRecorder> incidents;
   std::optional<Sampler> sampler;
 

@@ -81,7 +81,9 @@ class Runner final : public KernelListener {
                  .disk = schedule.disk,
                  .dispatching = options.dispatch ? &options.dispatch->under_way : nullptr,
                  .has_sized_values = !schedule.preload.empty(),
-                 .weigh = full_size == nullptr ? nullptr : message_weigher(*full_size)},
+                 .weigh = full_size == nullptr ? nullptr : message_weigher(*full_size),
+                 .node_traffic =
+                     observers_.recovery_cost ? observers_.recovery_cost->traffic() : nullptr},
                 *this, observers_.all.trace()),
         machines_(view_, kernel_),
         timeline_(schedule, kernel_, judges_.world(), observers_.all),
@@ -110,9 +112,12 @@ class Runner final : public KernelListener {
                   options_.dispatch == nullptr ? nullptr : &options_.dispatch->under_way);
     if (options_.provenance != nullptr) system_->ask_for_reasons();
     if (observers_.sampler) observers_.sampler->begin();
+    if (options_.probe != nullptr) loop_.stop_after(options_.probe->at);
     End end = playback_.run();
     if (end == End::settled && !timeline_.has_diverged()) end = recover();
-    if (!must_restart()) {
+    if (options_.probe != nullptr) {
+      probe(*options_.probe);
+    } else if (!must_restart()) {
       const WriteTally writes = collect(end);
       rule(end, writes);
       decide(end);
@@ -147,7 +152,7 @@ class Runner final : public KernelListener {
     }
   }
   void on_control(std::uint64_t id) override {
-    if (id < Prober::kFirstControl) return playback_.on_control(id);
+    if (id < Prober::kFirstControl) return is_probing_ ? void() : playback_.on_control(id);
     inspector_->on_control(id);
     if (stops_early_ && inspector_->has_false_claim()) loop_.abort();
   }
@@ -185,8 +190,12 @@ class Runner final : public KernelListener {
   }
 
   void add_inspector(ClusterSlot& cluster) {
-    observers_.all.add(
-        inspector_.emplace(cluster, kernel_, judges_.world(), aftermath_.has_faults));
+    observers_.all.add(inspector_.emplace(cluster, kernel_, judges_.world(), aftermath_.has_faults,
+                                          observers_.all));
+    if (observers_.recovery_cost) {
+      inspector_->watch_convergence(*observers_.recovery_cost,
+                                    [this] { return timeline_.awaits_end_of_fault(); });
+    }
     timeline_.set_inspector(*inspector_);
     cluster.awaits_exit = [this](NodeId node) { return timeline_.awaits_exit(node); };
     aftermath_.repair_claims = inspector_->claims();
@@ -211,6 +220,25 @@ class Runner final : public KernelListener {
                           .publish = [this](const FactSource& source, const Fact& fact) {
                             judge_fact(kernel_.now(), kernel_.events(), source, fact);
                           }});
+  }
+
+  // The timeline stands still meanwhile, so that no later step changes the answers.
+  void probe(CopyProbe& probe) {
+    is_probing_ = true;
+    inspector_->read_copies(probe, [this] { is_probing_ = false; });
+    while (is_probing_ && !must_restart() && kernel_.step()) {}
+  }
+
+  void add_recovery_metrics() {
+    if (inspector_ && inspector_->watch() != nullptr) {
+      inspector_->watch()->add_to(record_);
+    } else if (inspector_ && !options_.verdict_only) {
+      for (const char* const metric : {kConvergedAfter, kRecoveryBytes, kIdleRate})
+        record_.cost_details.unmeasured[metric] = obstacle_to_watching(schedule_);
+    }
+    // The record of a search may have no metrics.
+    if (observers_.recovery_cost && !record_.metrics.empty())
+      observers_.recovery_cost->add_to(record_);
   }
 
   void end_programs() {
@@ -243,6 +271,7 @@ class Runner final : public KernelListener {
     observers_.recorder.finish(timeline_, writes);
     if (observers_.cluster_metrics) observers_.cluster_metrics->add_to(record_);
     if (observers_.costs) observers_.costs->add_to(record_);
+    add_recovery_metrics();
     record_.virtual_end = kernel_.now();
     if (full_size_ != nullptr) scale_up(*full_size_, options_, record_);
     if (observers_.costs) observers_.costs->add_totals(record_);
@@ -299,6 +328,7 @@ class Runner final : public KernelListener {
   Recovery recovery_;
   std::optional<Inspector> inspector_;  // of an external system
   bool stops_early_ = false;  // Later rounds would add nothing to a crash or a false claim.
+  bool is_probing_ = false;
 };
 
 }  // namespace

@@ -424,6 +424,25 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
 
 }  // namespace
 
+OpenedMessage open_message(ByteView frame) {
+  OpenedMessage out;
+  const std::optional<Frame> decoded = decode_frame(frame);
+  if (decoded && decoded->kind == ClientRequest::kind) {
+    if (auto request = decode<ClientRequest>(decoded->body)) out.data = std::move(request->value);
+  }
+  if (!decoded || decoded->kind != SystemMessage::kind) return out;
+  std::optional<SystemMessage> message = decode<SystemMessage>(decoded->body);
+  if (!message) return out;
+  out.packet.request = std::move(message->name);
+  for (const SystemSpec& spec : Systems::all()) {
+    auto packet =
+        spec.inspect_packet == nullptr ? std::nullopt : spec.inspect_packet(message->body);
+    if (packet) out.packet = *std::move(packet);
+  }
+  out.data = std::move(message->body.erase(0, out.packet.data_offset));
+  return out;
+}
+
 SystemRequest system_request_of(const ClientRequest& request) {
   return {.id = request.id,
           .attempt = request.attempt,

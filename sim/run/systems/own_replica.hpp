@@ -48,6 +48,15 @@ class OwnProcess : public Process {
 
 [[nodiscard]] SystemRequest system_request_of(const ClientRequest& request);
 
+// The bytes that a system or a client has put into a message.
+struct OpenedMessage {
+  std::string data{};
+  PacketInfo packet{};  // For a system without packets, `request` is the name of the message.
+};
+
+// The data of a corrupted message is empty.
+[[nodiscard]] OpenedMessage open_message(ByteView frame);
+
 // One life of a process.
 [[nodiscard]] std::unique_ptr<OwnProcess> make_own_replica(Env& env, Observer& observer,
                                                            OwnReplicaOptions options);

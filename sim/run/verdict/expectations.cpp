@@ -59,6 +59,8 @@ void check_metrics(const Schedule& schedule, End end, RunRecord& record) {
       Diagnosis missed = worded(quantity);
       if (!value || readable_quantity(name, *value) != readable_quantity(name, limit))
         missed.says = worded(readable_quantity).says;
+      if (const auto& reasons = record.cost_details.unmeasured; reasons.contains(name))
+        missed.says += " (" + reasons.at(name) + ")";
       record.add_unmet(std::move(missed));
     };
     if (bound.at_least && (!value || *value < *bound.at_least)) miss("at least", *bound.at_least);

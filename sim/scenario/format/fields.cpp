@@ -399,6 +399,9 @@ const std::vector<Field>& fields() {
             "Delay the timeline of an unmodified program until its nodes are ready, and retry "
             "the final operations of a model until `limits.settle` ends",
             {.traits = Field::kOfWorkload | Field::kNeverReset}),
+      FIELD("limits.measure-repair", limits.measure_repair,
+            "Measure `converged-after` and `recovery-bytes`. An external system is read directly "
+            "for that, which changes the run, so only `compare` and `expect` turn it on"),
       FIELD("limits.virtual-time", limits.virtual_time, "Maximum simulated time", kPositive),
       FIELD("limits.events", limits.events, "Maximum number of events", kPositive),
       FIELD("limits.settle", limits.settle,

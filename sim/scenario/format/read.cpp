@@ -472,6 +472,10 @@ void ScheduleReader::check_whole(const Tree& file) {
                   "more initial members than nodes: " + std::to_string(schedule_.cluster.founders) +
                       " of " + std::to_string(schedule_.cluster.nodes));
   }
+  for (const char* const metric : {"converged_after_ns", "recovery_bytes", "idle_bytes_per_s"}) {
+    if (schedule_.expect.metrics.contains(metric) && !capabilities_of(schedule_).reports_internals)
+      schedule_.limits.measure_repair = true;
+  }
   if (!schedule_.limits.await_system && !capabilities_of(schedule_).shows_readiness) {
     problems_.add(mark_of(file, "limits", file.mark),
                   "`limits.await-system` applies only to a system with `program`");

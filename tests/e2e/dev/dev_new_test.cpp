@@ -203,8 +203,7 @@ TEST_CASE("./dev new scenario: a scenario in the folder above") {
   CHECK(text.find("$schema=schema.json\n") != std::string::npos);
 }
 
-TEST_CASE("./dev new: what is there already is not touched" *
-          doctest::test_suite("extended")) {
+TEST_CASE("./dev new: what is there already is not touched" * doctest::test_suite("extended")) {
   check_refused({"mechanism", "rejoin-sync"});
   check_refused({"fault", "bit-rot"});
   check_refused({"distribution", "log-normal"});

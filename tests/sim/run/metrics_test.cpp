@@ -145,7 +145,8 @@ TEST_CASE("metrics: the trace gives a value for each metric, and for nothing els
   const TracedMetrics::Values traced = trace.finish(record);
   std::size_t of_every_run = 0;
   for (const MetricSpec& spec : metric_specs()) {
-    if (spec.of == MetricOf::workload || spec.of == MetricOf::cost) continue;
+    if (spec.of == MetricOf::workload || spec.of == MetricOf::cost || spec.of == MetricOf::recovery)
+      continue;
     ++of_every_run;
     CHECK_MESSAGE(traced.contains(std::string(spec.name)), std::string(spec.name));
   }

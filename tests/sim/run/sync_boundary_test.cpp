@@ -77,8 +77,7 @@ TEST_CASE("a crash right after any sync of node-3 loses no acknowledged write" *
 }
 
 // With one copy nobody else can make up for what a node has lost.
-TEST_CASE(
-    "a node that holds the only copy keeps what it acknowledged through a crash at any sync" *
+TEST_CASE("a node that holds the only copy keeps what it acknowledged through a crash at any sync" *
           doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(1), What::sync_requested, 1) > 30);
   CHECK(sweep(NodeId(1), What::sync_completed, 1) > 30);

@@ -10,6 +10,7 @@
 #include "model/hash.hpp"
 #include "model/text/printable.hpp"
 #include "sim/kernel/disk.hpp"
+#include "sim/linux/filesystem/storage/shown_files.hpp"
 
 namespace rejoin::sim::real {
 
@@ -148,6 +149,7 @@ void Storage::release(InodeId id) {
   if (directories_.erase(id) != 0) count(-static_cast<std::int64_t>(kBlockBytes), 0);
   StoredFile* const file = find(id);
   if (file == nullptr || !file->contents) return;
+  show_removed(hardware_, *file);
   file->contents->drop({});
   file->contents->stored_ = nullptr;
   file->contents.reset();
@@ -200,6 +202,7 @@ void Storage::on_write(StoredFile& file, std::uint64_t offset, std::string_view 
   if (!file.is_dirty()) file.dirty_since = now();
   dirty_.insert(file.id);
   file.add_write(++sequence_, offset, data, grows);
+  show_written(hardware_, file, {offset, offset + data.size()});
   if (wall / kTimerTick != file.contents->modified / kTimerTick) file.inode_changed = sequence_;
   // A page is written whole, so this write also saves what an I/O error has dropped from it.
   for (const std::uint64_t end : {offset, offset + data.size() - 1}) {
@@ -219,6 +222,7 @@ void Storage::change_layout(StoredFile& file, MetadataChange change) {
 
 void Storage::on_resize(StoredFile& file, std::uint64_t size, bool shrinks, Nanoseconds wall) {
   file.was_emptied = file.was_emptied || size == 0;
+  if (size == 0) show_removed(hardware_, file);
   change_layout(file, {.kind = shrinks ? ChangeKind::shrink : ChangeKind::grow,
                        .range = {.from = size},
                        .modified = wall});

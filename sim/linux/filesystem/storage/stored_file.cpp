@@ -5,6 +5,7 @@
 #include "model/hash.hpp"
 #include "model/random.hpp"
 #include "sim/kernel/disk.hpp"
+#include "sim/linux/filesystem/storage/shown_files.hpp"
 
 namespace rejoin::sim::real {
 
@@ -79,7 +80,7 @@ std::vector<StoredFile::Write> StoredFile::take(ByteRange range, Sequence up_to)
 }
 
 void StoredFile::persist(ByteRange range, Sequence up_to, Nanoseconds modified) {
-  store(take(range, up_to));
+  store(take(range, up_to), /*is_sync=*/true);
   std::uint64_t size = size_;
   for (const Growth& each : growth_) {
     if (each.sequence <= up_to) size = std::max(size, std::min(each.size, range.outer_blocks().to));
@@ -122,7 +123,7 @@ std::string StoredFile::image_at(std::uint64_t offset) const {
   return offset < kImageBytes ? name : name + '+' + std::to_string(offset / kImageBytes);
 }
 
-void StoredFile::store(const std::vector<Write>& writes) {
+void StoredFile::store(const std::vector<Write>& writes, bool is_sync) {
   for (auto at = writes.begin(); at != writes.end();) {
     const std::uint64_t offset = at->offset;
     Bytes run;
@@ -133,6 +134,7 @@ void StoredFile::store(const std::vector<Write>& writes) {
              at->offset % kImageBytes != 0);
     if (run.empty()) continue;
     hardware_.store(image_at(offset), offset % kImageBytes, run);
+    if (is_sync) show_synced(hardware_, *this, {offset, offset + run.size()});
     const ByteRange blocks = ByteRange{offset, offset + run.size()}.outer_blocks();
     if (written_.missing(blocks) != 0) {
       commit({.kind = MetadataChange::Kind::written, .range = blocks});
@@ -261,7 +263,7 @@ std::uint64_t StoredFile::lose_power(const PowerFailure& failure) {
       byte = static_cast<char>(state);
     }
   }
-  store(kept);
+  store(kept, /*is_sync=*/false);
   if (grown.size != size_) {
     commit({.kind = MetadataChange::Kind::grow, .range = {.from = grown.size}});
   }

@@ -96,7 +96,8 @@ class StoredFile {
 
   // Removes the writes up to `up_to`, and returns them in the order of their pages.
   [[nodiscard]] std::vector<Write> take(ByteRange range, Sequence up_to);
-  void store(const std::vector<Write>& writes);
+  // Without a sync, they have survived a power failure by chance.
+  void store(const std::vector<Write>& writes, bool is_sync);
   void commit(const MetadataChange& change);
   void erase(ByteRange range, Sequence before);
   // The size that a power failure leaves, and the write that gave it.

@@ -19,10 +19,11 @@ std::uint64_t repair_bytes_of(const Kernel& kernel) {
 }  // namespace
 
 bool Costs::are_needed_by(const Schedule& schedule) {
-  return !schedule.preload.empty() ||
+  return !schedule.preload.empty() || schedule.limits.measure_repair ||
          std::ranges::any_of(schedule.expect.metrics, [](const auto& bound) {
            const auto spec = std::ranges::find(metric_specs(), bound.first, &MetricSpec::name);
-           return spec != metric_specs().end() && spec->of == MetricOf::cost;
+           return spec != metric_specs().end() &&
+                  (spec->of == MetricOf::cost || spec->of == MetricOf::recovery);
          });
 }
 

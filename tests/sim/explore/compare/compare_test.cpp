@@ -194,8 +194,8 @@ TEST_CASE("a run whose process dies is told not to have ended, and the others st
 }
 
 TEST_CASE("a run of which a step never fires is cut short, and has no figures") {
-  const Scenario scenario = scenario_of(
-      "none", {{.path = "timeline.asked.when", .value = "{ halted: node-1 }"}});
+  const Scenario scenario =
+      scenario_of("none", {{.path = "timeline.asked.when", .value = "{ halted: node-1 }"}});
   const ComparedRun run = compared_run(*scenario.materialise(1), {.expectations = false});
   CHECK(run.end == RunEnd::cut_short);
   CHECK(run.says.find("step asked never fired") != std::string::npos);

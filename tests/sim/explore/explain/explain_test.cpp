@@ -221,7 +221,7 @@ check: [no-stale-read]
   for (const Json& link : it["chain"]) {
     if (link["kind"] == "lost") check_says(link, {"node-3"});
   }
-  const Labels why{"node-3 has not stored it. At that time, the network splits"};
+  const Labels why{"node-3 has not stored it. In force at that time: the network splits"};
   check_says(it["says"]["chain"], why);
   check_says(Json::parse(test::rejoin({"run", file, "--format", "json"}).out)["reads"], why);
 }
