@@ -179,6 +179,7 @@ TEST_CASE("metrics: they agree with the trace in the shipped scenarios, and none
   for (const MetricSpec& spec : metric_specs()) {
     if (spec.of == MetricOf::workload) continue;  // see tests/e2e/servers/maelstrom_workloads.py
     if (spec.of == MetricOf::cost) continue;      // see tests/e2e/cluster/preload.py
+    if (spec.of == MetricOf::recovery) continue;  // see tests/e2e/servers/values.py
     CHECK_MESSAGE(exercised.contains(std::string(spec.name)), std::string(spec.name));
   }
 }
