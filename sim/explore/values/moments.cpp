@@ -153,7 +153,7 @@ class MomentSearch {
         if (!is_silent) answered = after;
       }
     }
-    // Of one rank, the first loss and the last other change say most.
+    // Within a rank, the first loss and the last other change are the most telling.
     std::ranges::stable_sort(out, {}, [](const Change& each) {
       const Duration at = each.after->first.time_since_epoch();
       return std::pair(each.rank, each.rank == 0 ? at : -at);

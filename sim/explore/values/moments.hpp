@@ -66,7 +66,7 @@ struct LogWindow {
   NodeId node;
   MonotonicTime from{};
   MonotonicTime until{};
-  MonotonicTime focus{};    // Of equally rare lines, the nearest to it is taken.
+  MonotonicTime focus{};    // Among equally rare lines, the nearest to it wins.
   bool is_lasting = false;  // It covers a state of the node, and not a change.
 };
 [[nodiscard]] std::vector<LogLine> telling_lines(const std::vector<MomentSubject::Line>& log,
