@@ -155,6 +155,12 @@ struct ComparisonBaseline {
   int metrics_version = kMetricsVersion;
 };
 
+// A change that a candidate makes to the scenario, as `--set` takes it.
+struct CandidateSetting {
+  std::string path;
+  std::string value;
+};
+
 struct ComparisonRecord {
   std::string rejoin;  // the version of the program
   std::string commit;  // of it; may be empty
@@ -199,6 +205,8 @@ struct ComparisonRecord {
   // `path=value, path=value`; empty where nothing was varied.
   [[nodiscard]] std::string name_of(std::size_t cell) const;
   std::string distortion{};  // why the estimates at this scale may be far off, if they may
+  // By strategy. Empty unless the strategies are the `candidates` of the file.
+  std::vector<std::vector<CandidateSetting>> candidate_settings{};
 };
 
 }  // namespace rejoin

@@ -42,12 +42,18 @@ struct CostDetails {
   std::int64_t bytes_after_recovery = 0;            // above the idle rate, until the load goes on
   bool has_hidden_values = false;                   // Its ledger may count values as overhead.
   std::map<std::string, std::string> unmeasured{};  // why a metric has no value, as a clause
+  // The nodes that stopped by themselves and are still down at the end, each with its reason.
+  std::map<std::string, std::string> halted{};
+  // At the end, the running owners of the partition that has the fewest, and how many it needs.
+  std::uint32_t copies_left = 0;
+  std::uint32_t copies_wanted = 0;
 
   friend bool operator==(const CostDetails&, const CostDetails&) = default;
   REJOIN_FIELDS(latencies_with_failures, without_passes, dropped_hints, needless_repair,
                 missed_rate, held_up_operations, has_blocked_clients, time_error, ledgers,
                 unrepaired_keys, undeleted_keys, is_repaired_by_pass, dropped_tombstones,
-                recovery_from, recovery_until, bytes_after_recovery, has_hidden_values, unmeasured)
+                recovery_from, recovery_until, bytes_after_recovery, has_hidden_values, unmeasured,
+                halted, copies_left, copies_wanted)
 };
 
 }  // namespace rejoin

@@ -12,6 +12,7 @@
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
+#include "reports/comparison/limits.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 
@@ -93,6 +94,19 @@ constexpr Harm kHarms[] = {{"not served", {"failed_operations", ""}},
                            {"stale reads", {"stale_reads", "missing_reads"}},
                            {"lost writes", {"lost_writes", ""}}};
 
+// The column of a limit replaces the one that would show the same metric.
+std::vector<Harm> harms_without(const std::vector<Requirement>& limits) {
+  std::vector<Harm> out;
+  for (Harm harm : kHarms) {
+    if (std::ranges::count(limits, harm.metrics.front(), &Requirement::metric) != 0) {
+      if (std::string_view(harm.metrics.back()).empty()) continue;
+      harm.title = "stale or missing";
+    }
+    out.push_back(harm);
+  }
+  return out;
+}
+
 // In the worst of the first seeds, because a median would hide a rare loss. Negative if unknown.
 std::int64_t worst_count(const ComparisonRecord& record, const RankedCandidate& candidate,
                          const Harm& harm, std::size_t seeds) {
@@ -134,6 +148,35 @@ std::string later_harm(const ComparisonRecord& record) {
   }
   return out.empty() ? out
                      : "Later seeds, which not all candidates ran, were worse for " + out + ".";
+}
+
+// Replicas that are down cannot differ, so a halt can make any candidate look as if it converged.
+std::vector<std::string> halt_warnings(const ComparisonRecord& record) {
+  if (record.runs.empty()) return {};
+  std::vector<Group> groups;
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    const ComparedRun& worst =
+        *std::ranges::min_element(runs_of(record, s, {}), {}, [](const ComparedRun& run) {
+          return std::pair(!lacks_halted_copy(run), run.details.copies_left);
+        });
+    if (!lacks_halted_copy(worst)) continue;
+    const CostDetails& details = worst.details;
+    const std::string nodes =
+        join(details.halted, " and ", [](const auto& each) { return each.first; });
+    add_to_group(groups,
+                 fmt::format("{} halted and never returned, and a run ended with {} of {} copies",
+                             nodes, details.copies_left, details.copies_wanted),
+                 record.strategies[s]);
+  }
+  std::vector<std::string> out;
+  out.reserve(groups.size());
+  for (const auto& [what, names] : groups)
+    out.push_back(fmt::format("With {}, {}.", join_words(names), what));
+  if (!out.empty())
+    out.back() +=
+        " The repair of a halted replica was not tested; restart it with `wipe: true` to test "
+        "that.";
+  return out;
 }
 
 // The worst of its incidents.
@@ -301,7 +344,10 @@ Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
                                                                   : "cost",
                                           Align::right}});
   if (ranks_by_recovery(record)) out.columns.push_back({"idle", Align::right});
-  for (const advice::Harm& harm : advice::kHarms) out.columns.push_back({harm.title, Align::right});
+  const std::vector<Requirement> limits = stated_limits(record.goal);
+  for (const Requirement& limit : limits) out.columns.push_back(limit_column(limit));
+  const std::vector<advice::Harm> harms = advice::harms_without(limits);
+  for (const advice::Harm& harm : harms) out.columns.push_back({harm.title, Align::right});
   out.columns.insert(out.columns.end(), {{"guarantees"}, {"result"}});
   const std::size_t seeds = advice::shared_seeds(record);
   for (const Recommendation& condition : conditions) {
@@ -311,7 +357,8 @@ Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
       row.push_back({each.name, each.rank <= CandidateRank::tied ? Paint::good : Paint::plain});
       row.push_back({each.cost ? value_text(record.goal.minimize, each.cost) : "not measured"});
       if (ranks_by_recovery(record)) row.push_back(idle_cell(record, each));
-      for (const advice::Harm& harm : advice::kHarms) {
+      for (const Requirement& limit : limits) row.push_back(limit_cell(record, each, limit));
+      for (const advice::Harm& harm : harms) {
         const std::int64_t most = advice::worst_count(record, each, harm, seeds);
         row.push_back({most < 0 ? "-" : grouped(most), most > 0 ? Paint::warn : Paint::plain});
       }
@@ -328,7 +375,10 @@ std::string candidates_caption(const ComparisonRecord& record) {
       seeds == record.seeds ? "the worst seed"
       : seeds == 1          ? "the first seed, which all candidates ran"
                    : fmt::format("the worst of the {} seeds that all candidates ran", seeds);
-  return costs_sentence(record.recommendations) + " Counts are those of " + which + ".";
+  return costs_sentence(record.recommendations) + " Counts are those of " + which + "." +
+         (stated_limits(record.goal).empty()
+              ? ""
+              : " A limit's column has the candidate's worst value.");
 }
 
 std::vector<std::string> why_sentences(const ComparisonRecord& record, bool once) {
@@ -391,6 +441,7 @@ std::vector<std::string> advice_warnings(const ComparisonRecord& record) {
     std::string reversal = advice::reversal_by_total(record, condition);
     if (out.empty() && !reversal.empty()) out.push_back(std::move(reversal));
   }
+  for (std::string& halt : advice::halt_warnings(record)) out.push_back(std::move(halt));
   if (std::string harm = advice::later_harm(record); !harm.empty()) out.push_back(std::move(harm));
   if (!record.distortion.empty())
     out.push_back(fmt::format("The estimates may be far off, because at 1/{} scale {}.",

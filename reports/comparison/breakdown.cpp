@@ -5,6 +5,8 @@
 #include "model/text/listing.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
+#include "reports/comparison/limits.hpp"
+#include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 
 namespace rejoin::reports {
@@ -37,6 +39,8 @@ Table matrix_table(const ComparisonRecord& record) {
   if (all.incidents.empty()) return {};
   Table out{.columns = {{"candidate"}}};
   for (const std::string& name : all.incidents) out.columns.push_back({name});
+  const std::vector<Requirement> limits = stated_limits(record.goal);
+  for (const Requirement& limit : limits) out.columns.push_back(limit_column(limit));
   out.columns.push_back({record.goal.maximizes ? "value" : "cost", Align::right});
   if (ranks_by_recovery(record)) out.columns.push_back({"idle", Align::right});
   for (const Recommendation& condition : all.conditions) {
@@ -46,6 +50,7 @@ Table matrix_table(const ComparisonRecord& record) {
                      each.rank <= CandidateRank::tied ? Paint::good : Paint::plain});
       for (const RankedCandidate& result : each.incidents)
         row.push_back({harm_words(record, result), result.defeat ? Paint::warn : Paint::plain});
+      for (const Requirement& limit : limits) row.push_back(limit_cell(record, each, limit));
       row.push_back({value_text(record.goal.minimize, each.cost),
                      each.rank == CandidateRank::disqualified ? Paint::dim : Paint::plain});
       if (ranks_by_recovery(record)) row.push_back(idle_cell(record, each));

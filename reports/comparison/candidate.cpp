@@ -102,6 +102,10 @@ bool is_repair_time(const std::string& metric) {
   return metric == "converged_after_ns" || metric == "redundant_after_ns";
 }
 
+bool lacks_halted_copy(const ComparedRun& run) {
+  return !run.details.halted.empty() && run.details.copies_left < run.details.copies_wanted;
+}
+
 bool waits_for_pass(const Defeat& defeat, const ComparedRun& witness) {
   const CostDetails& details = witness.details;
   return leaves_keys_behind(defeat, witness) && witness.late_period != Duration::zero() &&

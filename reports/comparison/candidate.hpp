@@ -43,6 +43,8 @@ namespace rejoin::reports {
 [[nodiscard]] bool leaves_keys_behind(const Defeat& defeat, const ComparedRun& witness);
 // Whether a later periodic pass might still have repaired them.
 [[nodiscard]] bool waits_for_pass(const Defeat& defeat, const ComparedRun& witness);
+// Whether a node halted for good, and no other node took over its copies.
+[[nodiscard]] bool lacks_halted_copy(const ComparedRun& run);
 [[nodiscard]] bool is_repair_time(const std::string& metric);
 
 }  // namespace rejoin::reports

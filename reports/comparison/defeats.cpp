@@ -149,7 +149,11 @@ std::string defeat_evidence(const ComparisonRecord& record, const RankedCandidat
 }
 
 std::string harm_words(const ComparisonRecord& record, const RankedCandidate& result) {
-  if (!result.defeat) return "ok";
+  if (!result.defeat) {
+    const auto runs = runs_of(record, result.strategy, result.cell);
+    const auto run = std::ranges::find_if(runs, lacks_halted_copy);
+    return run == runs.end() ? "ok" : counted(run->details.halted.size(), "replica") + " halted";
+  }
   const Defeat& defeat = *result.defeat;
   const ComparedRun& run = witness_of(record, result);
   const auto count = [](std::int64_t number, const char* noun) {

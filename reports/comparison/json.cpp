@@ -10,8 +10,10 @@
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
+#include "reports/comparison/limits.hpp"
 #include "reports/comparison/omissions.hpp"
 #include "reports/comparison/parts.hpp"
+#include "reports/comparison/settings.hpp"
 #include "reports/comparison/words.hpp"
 #include "reports/run/units.hpp"
 #include "reports/scope.hpp"
@@ -96,6 +98,7 @@ Json run_json(const ComparisonRecord& record, std::size_t strategy, const RunPos
           {"says", at.run.says},
           {"digest", at.run.digest},
           {"broken", array_of(at.run.broken, broken)},
+          {"halted", at.run.details.halted},
           {"stale_copies", array_of(at.run.lags, lag)},
           {"metrics", object_of(at.run.metrics, number)},
           {"command", command_of(record, strategy, at.cell, at.seed)}};
@@ -243,11 +246,19 @@ std::string cause_of(const ComparisonRecord& record, const Recommendation& condi
   return clause.empty() ? defeat_evidence(record, candidate) : clause;
 }
 
+// Returns the index of the first seed that has the result shown in the cell.
+std::uint64_t shown_seed(const ComparisonRecord& record, const RankedCandidate& result) {
+  if (result.defeat) return result.defeat->witness;
+  const auto runs = runs_of(record, result.strategy, result.cell);
+  const auto halted = std::ranges::find_if(runs, lacks_halted_copy);
+  return halted == runs.end() ? 0 : static_cast<std::uint64_t>(halted - runs.begin());
+}
+
 Json incidents_json(const ComparisonRecord& record, const Recommendation& condition,
                     const RankedCandidate& candidate) {
   Json out = Json::array();
   for (const RankedCandidate& each : candidate.incidents) {
-    const std::uint64_t seed = record.first_seed + each.defeat.value_or(Defeat{}).witness;
+    const std::uint64_t seed = record.first_seed + shown_seed(record, each);
     out.push_back({{"name", record.recommendations.incidents[out.size()]},
                    {"cell", each.cell},
                    {"result", harm_words(record, each)},
@@ -258,6 +269,21 @@ Json incidents_json(const ComparisonRecord& record, const Recommendation& condit
                    {"ledger", ledger_json(ledger_of(record, each))},
                    {"command", command_of(record, each.strategy, each.cell, seed)}});
   }
+  return out;
+}
+
+// Null unless it is one of the file's candidates.
+Json settings_json(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  if (record.candidate_settings.empty()) return {};
+  Json out = Json::object();
+  for (const auto& [path, value] : record.candidate_settings[candidate.strategy]) out[path] = value;
+  return out;
+}
+
+Json worst_values_json(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  Json out = Json::object();
+  for (const Requirement& limit : record.goal.require)
+    out[limit.metric] = number(worst_value(record, candidate, limit));
   return out;
 }
 
@@ -279,6 +305,8 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"evidence", defeat_evidence(record, each)},
                 {"ledger", ledger_json(ledger_of(record, each))},
                 {"incidents", incidents_json(record, condition, each)},
+                {"settings", settings_json(record, each)},
+                {"worst", worst_values_json(record, each)},
                 {"seeds", each.seeds},
                 {"is_estimate", record.scale > 1},
                 {"doubt", each.doubt},
@@ -337,6 +365,8 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
   for (std::string& each : unmeasured_sentences(record)) warnings.push_back(std::move(each));
   if (std::string caveat = ledger_caveat(record); !caveat.empty())
     warnings.push_back(std::move(caveat));
+  std::vector<std::string> reasons = settings_sentences(record);
+  for (std::string& each : loser_sentences(record)) reasons.push_back(std::move(each));
   return {{"goal", goal_sentence(record.goal)},
           {"answer", advice_sentence(record)},
           {"heads", array_of(table.columns, &Table::Column::title)},
@@ -344,7 +374,7 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
           {"costs", costs_sentence(all)},
           {"scale", record.scale},
           {"raced", record.is_raced},
-          {"losers", loser_sentences(record)},
+          {"losers", reasons},
           {"candidates",
            {{"heads", array_of(candidates.columns, &Table::Column::title)},
             {"rows", array_of(candidates.rows, texts)},

@@ -7,6 +7,7 @@
 
 #include "reports/comparison/advice.hpp"
 #include "reports/comparison/breakdown.hpp"
+#include "reports/comparison/settings.hpp"
 #include "reports/terminal/spark.hpp"
 
 namespace rejoin::reports {
@@ -104,6 +105,8 @@ struct ComparisonSections {
     add("Recommendation", advice_table(record.goal, all));
     note(goal_sentence(record.goal), Paint::plain);
     note(advice_sentence(record), Paint::strong);
+    for (std::string& sentence : settings_sentences(record))
+      note(std::move(sentence), Paint::plain);
     if (all.scale > 1) note(costs_sentence(all), Paint::plain);
     for (std::string& sentence : loser_sentences(record)) note(std::move(sentence), Paint::plain);
     for (std::string& sentence : why_sentences(record, /*once=*/false))

@@ -12,6 +12,7 @@
 #include "reports/comparison/advice.hpp"
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/omissions.hpp"
+#include "reports/comparison/settings.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/terminal/screen.hpp"
 
@@ -150,9 +151,10 @@ class ComparisonText {
       page_.blank();
       page_.table(advice_table(record_.goal, all));
     }
-    const std::vector<std::string> losers = loser_sentences(record_);
-    if (!losers.empty()) page_.blank();
-    for (const std::string& sentence : losers) page_.paragraph(sentence, 0, 2);
+    std::vector<std::string> sentences = settings_sentences(record_);
+    for (std::string& each : loser_sentences(record_)) sentences.push_back(std::move(each));
+    if (!sentences.empty()) page_.blank();
+    for (const std::string& sentence : sentences) page_.paragraph(sentence, 0, 2);
     // A matrix has too many causes for one screen. That of the closest candidate comes first.
     if (is_matrix && std::ranges::all_of(all.conditions, &Recommendation::best)) return;
     say_some(why_sentences(record_, /*once=*/true), Paint::plain, is_matrix ? 0 : 1);

@@ -7,6 +7,7 @@
 
 #include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/candidates.hpp"
 #include "sim/scenario/deployment/machines.hpp"
 #include "sim/scenario/deployment/system_file.hpp"
 #include "sim/scenario/features/feature_space.hpp"
@@ -15,6 +16,7 @@
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/incidents.hpp"
 #include "sim/scenario/on_disk.hpp"
+#include "sim/scenario/parsed_file.hpp"
 #include "sim/scenario/path.hpp"
 #include "sim/scenario/presets.hpp"
 #include "sim/scenario/relocation.hpp"
@@ -433,9 +435,8 @@ std::vector<Override> use_system_file(Tree& file, std::vector<Override> override
   return overrides;
 }
 
-tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std::string& text,
-                                              const Vocabulary& vocabulary,
-                                              const std::vector<Override>& given, bool is_keyed) {
+tl::expected<ParsedFile, Diagnostics> parse_text(const std::string& file, const std::string& text,
+                                                 const Vocabulary& vocabulary, bool is_keyed) {
   Problems problems;
   std::vector<std::string> notes;
   Loader loader(vocabulary, problems, notes, is_keyed);
@@ -450,46 +451,64 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
     const std::string about = opening_comment(*tree->mark.source);
     if (!about.empty()) tree->set("about", make_scalar(about, tree->mark));
   }
+  return ParsedFile({.file = file,
+                     .text = text,
+                     .tree = *std::move(tree),
+                     .files = loader.chain(),
+                     .notes = std::move(notes),
+                     .is_keyed = is_keyed},
+                    vocabulary);
+}
 
+tl::expected<Scenario, Diagnostics> read_with(const ParsedFile& parsed,
+                                              const Vocabulary& vocabulary,
+                                              const std::vector<Override>& given) {
+  const ParsedFile::Parts& parts = parsed.parts();
+  Problems problems;
+  std::vector<std::string> notes = parts.notes;
+  Tree tree = parsed.tree_for(given);
   std::string incident;
   std::vector<std::string> system_files;
+  const std::vector<Override> expanded = apply_candidate(tree, given, vocabulary, problems);
   const std::vector<Override> overrides =
-      use_system_file(*tree, apply_incident(*tree, given, vocabulary, incident, problems),
+      use_system_file(tree, apply_incident(tree, expanded, vocabulary, incident, problems),
                       vocabulary, system_files, problems);
   if (!problems.empty()) return tl::unexpected(problems.take());
   // The steps may all be in the incidents.
-  if (tree->find("incidents") != nullptr && tree->find("timeline") == nullptr)
-    tree->set("timeline", make_list({}, tree->mark));
+  if (tree.find("incidents") != nullptr && tree.find("timeline") == nullptr)
+    tree.set("timeline", make_list({}, tree.mark));
 
   std::string story;
   if (!overrides.empty()) {
     Problems replaced;  // the overrides may remove their cause
-    Tree unchanged = *tree;
+    Tree unchanged = tree;
     (void)expand_presets(unchanged, vocabulary, replaced);
     story = story_of(std::move(unchanged));
   }
-  const Tree* const own_sync = tree->find("sync");
+  const Tree* const own_sync = tree.find("sync");
   const Tree sync = own_sync == nullptr ? make_list({}) : *own_sync;
   auto impl = std::make_shared<Scenario::Impl>();
   impl->vocabulary = vocabulary;
-  const std::vector<std::string> caveats = configure(*tree, overrides, *impl, problems);
-  if (!system_files.empty()) await_notice_instead_of_removal(*tree, problems);
-  if (!is_keyed && gives_keys_to_model(*tree)) {
-    if (auto keyed = read_with(file, text, vocabulary, given, true)) return keyed;
+  const std::vector<std::string> caveats = configure(tree, overrides, *impl, problems);
+  if (!system_files.empty()) await_notice_instead_of_removal(tree, problems);
+  if (!parts.is_keyed && gives_keys_to_model(tree)) {
+    if (const auto other = parse_text(parts.file, parts.text, vocabulary, true)) {
+      if (auto keyed = read_with(*other, vocabulary, given)) return keyed;
+    }
   }
   notes.insert(notes.end(), caveats.begin(), caveats.end());
-  if (const Tree* const is = tree->find("sync"); is != nullptr && !overrides.empty()) {
+  if (const Tree* const is = tree.find("sync"); is != nullptr && !overrides.empty()) {
     note_params_left(sync, *is, notes);
   }
-  const bool retold = !overrides.empty() && story_of(*tree) != story;
+  const bool retold = !overrides.empty() && story_of(tree) != story;
 
-  impl->file = file;
+  impl->file = parts.file;
   impl->incident = std::move(incident);
-  impl->files = loader.chain();
+  impl->files = parts.files;
   impl->has_system_file = !system_files.empty();
   impl->files.insert(impl->files.end(), system_files.begin(), system_files.end());
   if (retold) impl->about = described_by(overrides);
-  impl->tree = *std::move(tree);
+  impl->tree = std::move(tree);
 
   impl->notes = std::move(notes);
   check_all(*impl, problems);
@@ -511,23 +530,23 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
 
 }  // namespace
 
-tl::expected<Scenario, Diagnostics> read_scenario(const std::string& file, const std::string& text,
+tl::expected<Scenario, Diagnostics> read_scenario(const ParsedFile& parsed,
                                                   const Vocabulary& vocabulary,
                                                   const std::vector<Override>& overrides) {
-  auto scenario = read_with(file, text, vocabulary, overrides, false);
+  auto scenario = read_with(parsed, vocabulary, overrides);
   // Overrides can contradict a candidate that is not going to run.
   if (!scenario || !overrides.empty()) return scenario;
   Diagnostics wrong;
   const std::vector<std::string>& incidents = scenario->question().incidents;
   for (const std::string& name : incidents) {
-    auto variant = read_with(file, text, vocabulary, {{kIncidentPath, name}}, false);
+    auto variant = read_with(parsed, vocabulary, {{kIncidentPath, name}});
     if (!variant) return variant;
   }
   const auto check = [&](std::vector<Override> changes, const std::string& where,
                          const std::string& what) {
     // The changes may concern a step that only the incidents have.
     if (!incidents.empty()) changes.push_back({kIncidentPath, incidents.front()});
-    const auto changed = read_with(file, text, vocabulary, changes, false);
+    const auto changed = read_with(parsed, vocabulary, changes);
     if (changed) return true;
     const Diagnostic& first = changed.error().front();
     wrong.push_back(scenario->at(where, what + ": " + first.message, first.hint));
@@ -548,13 +567,28 @@ tl::expected<Scenario, Diagnostics> read_scenario(const std::string& file, const
   return scenario;
 }
 
-tl::expected<Scenario, Diagnostics> load_scenario(const std::string& file,
+tl::expected<Scenario, Diagnostics> read_scenario(const std::string& file, const std::string& text,
                                                   const Vocabulary& vocabulary,
                                                   const std::vector<Override>& overrides) {
+  const auto parsed = parse_text(file, text, vocabulary, /*is_keyed=*/false);
+  if (!parsed) return tl::unexpected(parsed.error());
+  return read_scenario(*parsed, vocabulary, overrides);
+}
+
+tl::expected<ParsedFile, Diagnostics> parse_scenario(const std::string& file,
+                                                     const Vocabulary& vocabulary) {
   Problems problems;
   const std::optional<std::string> text = read_file(file, {}, problems);
   if (!text) return tl::unexpected(problems.take());
-  return read_scenario(file, *text, vocabulary, overrides);
+  return parse_text(file, *text, vocabulary, /*is_keyed=*/false);
+}
+
+tl::expected<Scenario, Diagnostics> load_scenario(const std::string& file,
+                                                  const Vocabulary& vocabulary,
+                                                  const std::vector<Override>& overrides) {
+  const auto parsed = parse_scenario(file, vocabulary);
+  if (!parsed) return tl::unexpected(parsed.error());
+  return read_scenario(*parsed, vocabulary, overrides);
 }
 
 }  // namespace rejoin::sim

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
+#include <memory>
 #include <set>
 
 #include "model/check.hpp"
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
+#include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
@@ -14,6 +17,8 @@
 #include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/candidates.hpp"
+#include "sim/scenario/parsed_file.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::app {
@@ -59,7 +64,10 @@ std::optional<sim::Scenario> with_needed_versions(const std::string& file,
   };
   if (!selection.sync || selection.is_compared || std::ranges::any_of(overrides, is_versions))
     return std::nullopt;
-  const auto plain = sim::load_scenario(file, vocabulary());
+  std::vector<sim::Override> candidate = overrides;
+  std::erase_if(candidate,
+                [](const auto& each) { return !same_name(each.path, sim::kCandidatePath); });
+  const auto plain = sim::load_scenario(file, vocabulary(), candidate);
   if (!plain) return std::nullopt;
   const auto schedule = plain->materialise(plain->seed());
   if (!schedule || schedule->node.store.versions != VersionScheme::none) return std::nullopt;
@@ -71,10 +79,23 @@ std::optional<sim::Scenario> with_needed_versions(const std::string& file,
   return *std::move(scenario);
 }
 
+using ParsedFiles = std::map<std::string, tl::expected<sim::ParsedFile, sim::Diagnostics>>;
+
+// `cache` may be null.
+tl::expected<sim::Scenario, sim::Diagnostics> load_cached(
+    const std::string& file, const std::vector<sim::Override>& overrides, ParsedFiles* cache) {
+  if (cache == nullptr) return sim::load_scenario(file, vocabulary(), overrides);
+  if (!cache->contains(file)) cache->emplace(file, sim::parse_scenario(file, vocabulary()));
+  const auto& parsed = cache->at(file);
+  if (!parsed) return tl::unexpected(parsed.error());
+  return sim::read_scenario(*parsed, vocabulary(), overrides);
+}
+
 tl::expected<Job, std::string> load_file(const std::string& typed, const Selection& selection,
-                                         const std::vector<sim::Override>& overrides, Seeds seeds) {
+                                         const std::vector<sim::Override>& overrides, Seeds seeds,
+                                         ParsedFiles* cache) {
   const std::string file = sim::file_meant(typed);
-  auto scenario = sim::load_scenario(file, vocabulary(), overrides);
+  auto scenario = load_cached(file, overrides, cache);
   if (!scenario) {
     auto versioned = with_needed_versions(file, selection);
     if (!versioned) return tl::unexpected(text_of(scenario.error()));
@@ -107,17 +128,40 @@ tl::expected<Job, std::string> load_file(const std::string& typed, const Selecti
   return job;
 }
 
-tl::expected<std::vector<Job>, std::string> load_files(const Selection& selection, Seeds seeds) {
+// Returns the error for a candidate's name in --sync, or an empty string if `name` is not one.
+std::string candidate_in_sync(const std::string& name, const Selection& selection) {
+  for (const std::string& file : selection.files) {
+    const auto scenario = sim::load_scenario(sim::file_meant(file), vocabulary());
+    if (!scenario) continue;
+    for (const auto& candidate : scenario->question().candidates) {
+      if (!same_name(candidate.name, name)) continue;
+      const std::string flag = "--set " + shell_word("candidate=" + candidate.name);
+      return error_text(
+          "--sync: `" + name + "` is a candidate of " + file + ", not a mechanism",
+          selection.is_compared
+              ? "leave out --sync to compare all candidates; `rejoin run` selects this one with " +
+                    flag
+              : "select it with " + flag);
+    }
+  }
+  return {};
+}
+
+tl::expected<std::vector<Job>, std::string> load_files(const Selection& selection, Seeds seeds,
+                                                       ParsedFiles* cache = nullptr) {
   if (selection.sync) {
     // Here it is told once, not once a file.
     const std::string wrong = problem_of_strategy(*selection.sync);
-    if (!wrong.empty()) return tl::unexpected(wrong);
+    if (!wrong.empty()) {
+      const std::string mistaken = candidate_in_sync(*selection.sync, selection);
+      return tl::unexpected(mistaken.empty() ? wrong : mistaken);
+    }
   }
   const std::vector<sim::Override> overrides = overrides_of(selection);
   std::vector<Job> jobs;
   std::string wrong;
   for (const std::string& file : selection.files) {
-    auto job = load_file(file, selection, overrides, seeds);
+    auto job = load_file(file, selection, overrides, seeds, cache);
     if (job) {
       jobs.push_back(std::move(*job));
     } else {
@@ -174,6 +218,12 @@ tl::expected<std::vector<Job>, std::string> load_for_workers(const Selection& se
 }
 tl::expected<std::vector<Job>, std::string> load_open(const Selection& selection) {
   return load_files(selection, Seeds::unchecked);
+}
+
+JobLoader caching_loader() {
+  return [cache = std::make_shared<ParsedFiles>()](const Selection& selection) {
+    return load_files(selection, Seeds::unchecked, cache.get());
+  };
 }
 
 }  // namespace rejoin::app

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -44,6 +45,9 @@ struct Job {
 
 // As `load`, without a look at seeds: a job's schedule(seed) is there if problems_of says nothing.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load_open(const Selection& selection);
+// Returns a function like `load_open` that parses each file only once, however often it is called.
+using JobLoader = std::function<tl::expected<std::vector<Job>, std::string>(const Selection&)>;
+[[nodiscard]] JobLoader caching_loader();
 // What is wrong with the run of one seed, as text for standard error; empty when nothing is.
 // `in_worker`: the run will have the memory of a worker, whatever this process has.
 [[nodiscard]] std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed,

@@ -1,5 +1,6 @@
 #include "sim/app/compare/command.hpp"
 
+#include <functional>
 #include <utility>
 
 #include "sim/app/cli/load.hpp"
@@ -12,8 +13,9 @@ namespace rejoin::app::compare_command {
 
 namespace {
 
-tl::expected<sim::planning::LoadedFile, std::string> load_compared(const Selection& selection) {
-  auto jobs = load_open(selection);
+tl::expected<sim::planning::LoadedFile, std::string> load_compared(const JobLoader& loader,
+                                                                   const Selection& selection) {
+  auto jobs = loader(selection);
   if (!jobs) return tl::unexpected(jobs.error());
   return sim::planning::LoadedFile{jobs->front().file, std::move(jobs->front().scenario)};
 }
@@ -23,7 +25,9 @@ std::string validate_for_worker(const sim::Scenario& scenario, std::uint64_t see
 }
 
 sim::planning::Frontend command_line() {
-  return {.load = load_compared, .validate = validate_for_worker, .flags = appended_flags};
+  return {.load = std::bind_front(load_compared, caching_loader()),
+          .validate = validate_for_worker,
+          .flags = appended_flags};
 }
 
 }  // namespace

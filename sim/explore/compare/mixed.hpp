@@ -8,15 +8,8 @@ namespace rejoin::sim::planning {
 // Turns these strategies, and the systems that the command has, into candidates.
 void mix_candidates(const Words& strategies, CompareRequest& command);
 
-// Returns the scenario file whose system the candidate runs, or nothing.
-[[nodiscard]] std::string system_file_of(const ComparisonQuestion::Candidate& candidate);
-
 // Replaces each file of --system that has `candidates` by those variants of its system.
 void add_variants(CompareRequest& command, const Frontend& frontend);
-
-// If there are candidates of both kinds, each drops the settings of the file that are for the other
-// kind. It does so by overrides, so that the commands in the report reproduce its runs.
-void separate_settings(const Tree& file, CompareRequest& command);
 
 // False for a path of --set or --vary that is for the other kind of candidate.
 [[nodiscard]] bool applies_to(const CompareRequest& command, std::size_t candidate,

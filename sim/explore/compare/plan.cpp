@@ -20,6 +20,7 @@
 #include "sim/run/systems/builtin/long_run.hpp"
 #include "sim/run/systems/builtin/unused.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/scenario/candidates.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 
 namespace rejoin::sim::planning {
@@ -411,6 +412,12 @@ tl::expected<Plan, std::string> begin_plan(const CompareRequest& command,
     of_strategy.system.reset();
     out.flags.push_back(frontend.flags(of_strategy));
   }
+  if (command.flag.empty() && command.mixed_flags.empty()) {
+    for (const auto& candidate : base.scenario.question().candidates) {
+      auto& settings = out.candidate_settings.emplace_back();
+      for (const Override& each : candidate.overrides) settings.push_back({each.path, each.value});
+    }
+  }
   out.all_flags = command.mixed_flags + frontend.flags(command.selection);
   out.vary = vary_of(command, mechanisms);
   out.first_seed = command.seeds.first;
@@ -511,11 +518,19 @@ tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
     command.vary.push_back(
         {.path = condition.path, .values = condition.values, .is_from_file = true});
   }
+  const auto selects = [](const auto& each) { return same_name(each.path, kCandidatePath); };
+  if (std::ranges::any_of(command.selection.overrides, selects) ||
+      std::ranges::any_of(command.vary, selects)) {
+    return tl::unexpected(
+        error_text("`rejoin compare` runs all candidates, so it cannot set or vary `candidate`",
+                   "--set candidate=NAME is for `rejoin run`, `fuzz` and `explain`"));
+  }
   if (command.strategies.empty()) command.candidates = question.candidates;
   if (!command.candidates.empty()) {
     // A candidate's settings come before --set, so they can remove only what the file has.
     const auto plain = frontend.load({.files = command.selection.files, .is_compared = true});
-    separate_settings((plain ? plain : loaded)->scenario.tree(), command);
+    command.is_external =
+        separate_settings((plain ? plain : loaded)->scenario.tree(), command.candidates);
   }
   if (!command.strategies.empty()) {
     // A parameter of the file's own mechanisms goes with them.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "sim/run/systems/builtin/long_run.hpp"
 #include "sim/run/systems/builtin/upkeep.hpp"
 
 namespace rejoin::sim {
@@ -18,9 +19,14 @@ void ClientStalls::on_ended(const Schedule& schedule, MonotonicTime at, const Op
   last->second = operation.invoked;
   const auto step = std::ranges::find(schedule.timeline, operation.label, &Step::label);
   if (!has_failed || step == schedule.timeline.end()) return;
-  if (const auto* const workload = std::get_if<action::Workload>(&step->action))
-    held_up_ +=
-        prorated(workload->rate_per_hour * schedule.node.sync.scale, 1h, took) / workload->clients;
+  const auto* const workload = std::get_if<action::Workload>(&step->action);
+  const auto started = started_.find(step->label);
+  if (workload == nullptr || workload->rate_per_hour == 0 || started == started_.end()) return;
+  // No operation becomes due after the end of the workload, however long this one waits.
+  const Duration left = planned_length(*workload) - (operation.invoked - started->second);
+  const Duration blocked = std::clamp(left, Duration::zero(), took);
+  held_up_ +=
+      prorated(workload->rate_per_hour * schedule.node.sync.scale, 1h, blocked) / workload->clients;
 }
 
 void ClientStalls::add_to(CostDetails& details) const {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
 
 #include "model/history.hpp"
 #include "model/records/cost_details.hpp"
@@ -12,11 +13,13 @@ namespace rejoin::sim {
 
 class ClientStalls {
  public:
+  void on_workload_started(const Step& step, MonotonicTime at) { started_[step.label] = at; }
   void on_ended(const Schedule& schedule, MonotonicTime at, const Operation& operation,
                 bool has_failed);
   void add_to(CostDetails& details) const;
 
  private:
+  std::map<std::string, MonotonicTime> started_;  // by the label of the workload
   std::map<ClientId, MonotonicTime> last_timeout_;
   std::uint64_t stalls_ = 0;
   std::uint64_t held_up_ = 0;

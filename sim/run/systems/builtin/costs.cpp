@@ -74,6 +74,7 @@ void Costs::begin_repair(MonotonicTime at, bool ends_fault) {
 
 void Costs::on_workload(const Step& step, int change) {
   if (!std::holds_alternative<action::Workload>(step.action)) return;
+  if (change > 0) stalls_.on_workload_started(step, run_.kernel.now());
   day_.on_workloads(change, run_.kernel, *system_.storage_use());
   if (is_steady_ && upkeep_.begin_load(run_.kernel.now().time_since_epoch()))
     idle_polls_ = system_.storage_use()->poll_bytes;
@@ -175,13 +176,14 @@ void Costs::look_at_all(MonotonicTime at) {
   }
 }
 
-bool Costs::is_fully_redundant() const {
+void Costs::count_copies(CostDetails& details) const {
   const World& world = run_.world;
+  details.copies_wanted = std::min(world.copies_wanted(), run_.schedule.cluster.nodes);
+  details.copies_left = details.copies_wanted;
   for (std::uint32_t p = 0; p < world.partition_count(); ++p) {
-    const std::size_t wanted = std::min(world.copies_wanted(), run_.schedule.cluster.nodes);
-    if (world.live_owners(PartitionId(p)).size() < wanted) return false;
+    const auto running = static_cast<std::uint32_t>(world.live_owners(PartitionId(p)).size());
+    details.copies_left = std::min(details.copies_left, running);
   }
-  return behind_.empty();
 }
 
 void Costs::count_unrepaired(CostDetails& details) const {
@@ -254,12 +256,15 @@ void Costs::add_to(RunRecord& record) {
       {"steady_day_bytes",
        upkeep(price.day_bytes) + Ledger{.probes = static_cast<std::int64_t>(daily_polls_)}}};
   count_unrepaired(record.cost_details);
+  count_copies(record.cost_details);
   stalls_.add_to(record.cost_details);
   causes_.add_to(record.cost_details, run_.schedule.node);
 
   const Duration longest = std::max(longest_repair_, caught_up_ - outage_ended_);
+  const bool is_fully_redundant =
+      behind_.empty() && record.cost_details.copies_left == record.cost_details.copies_wanted;
   record.metrics["redundant_after_ns"] =
-      is_fully_redundant() ? std::optional(longest.count()) : std::nullopt;
+      is_fully_redundant ? std::optional(longest.count()) : std::nullopt;
   // A repair may be too short to meet an operation. Without any traffic, nothing is known.
   latencies_.report("repair_latency_p99_ns", 99, record.metrics, record.cost_details);
   if (has_traffic_ && latencies_.empty()) set("repair_latency_p99_ns", 0);

@@ -63,7 +63,7 @@ class Costs final : public RunObserver {
   void begin_repair(MonotonicTime at, bool ends_fault);
   void look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add);
   void look_at_all(MonotonicTime at);
-  [[nodiscard]] bool is_fully_redundant() const;
+  void count_copies(CostDetails& details) const;
   void count_unrepaired(CostDetails& details) const;
 
   const RunView& run_;

@@ -22,10 +22,14 @@ void RepairCauses::absorb(MonotonicTime at, const FactSource& source, const Fact
     on_outage(at, to_name(source.node));
   } else if (is_any<fact::ProcessStarted>(fact)) {
     end_outage(at, to_name(source.node));
+    halted_.erase(to_name(source.node));
+  } else if (const auto* const halt = std::get_if<fact::ProcessHalted>(&fact)) {
+    if (halt->code != HaltCode::departed) halted_[to_name(source.node)] = halt->reason;
   }
 }
 
 void RepairCauses::add_to(CostDetails& details, const NodeOptions& node) const {
+  details.halted = halted_;
   const Duration unit = longest_outage_ >= 1h ? 1min : 1s;
   const Duration outage = (longest_outage_ + unit / 2) / unit * unit;
   const auto too_short = [outage](const std::string& what, Duration kept) {

@@ -23,6 +23,7 @@ class RepairCauses {
   std::map<std::string, MonotonicTime> outages_;  // under way, by node or by the label of a step
   Duration longest_outage_{};
   std::map<std::string, std::uint64_t> dropped_hints_;  // by reason
+  std::map<std::string, std::string> halted_;           // as in CostDetails
 };
 
 }  // namespace rejoin::sim

@@ -102,6 +102,13 @@ Ledger RepairLedger::data_in(const Frame& frame, Address from, NodeId to) {
   };
   if (const auto repair = message_in<ReplicaRepair>(frame)) {
     add(repair->record);
+  } else if (const auto reply = message_in<RepairReadReply>(frame); reply && reply->record) {
+    // A coordinator that does not own the key needs no copy of it.
+    if (run_.world.map().owns(to, run_.world.partition_of_key(reply->record->key))) {
+      add(*reply->record);
+    } else {
+      out.needless += repair_ledger::size_of(encode(*reply->record));
+    }
   } else if (const auto append = message_in<raft::AppendEntries>(frame)) {
     for (const raft::Entry& entry : append->entries) {
       if (entry.type == raft::EntryType::command)
