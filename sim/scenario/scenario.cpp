@@ -553,7 +553,7 @@ tl::expected<Scenario, Diagnostics> read_scenario(const ParsedFile& parsed,
     return false;
   };
   for (const ComparisonQuestion::Candidate& each : scenario->question().candidates) {
-    check(each.overrides, each.where, "candidate `" + each.name + "`");
+    check({{std::string(kCandidatePath), each.name}}, each.where, "candidate `" + each.name + "`");
   }
   for (const ComparisonQuestion::Condition& each : scenario->question().conditions) {
     // A mechanism's parameter applies to the candidates that have it; `compare` checks those.

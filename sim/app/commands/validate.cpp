@@ -8,6 +8,7 @@
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/verdict/accounting.hpp"
+#include "sim/scenario/parsed_file.hpp"
 
 namespace rejoin::app::validate_command {
 namespace {
@@ -35,17 +36,20 @@ Words known_omissions(const sim::Scenario& scenario, std::uint64_t first_seed) {
 void print_omissions(const Job& job, const Selection& selection) {
   const Words common = known_omissions(job.scenario, job.first_seed);
   for (const std::string& each : common) print("  " + escape_line(each) + "\n");
+  const sim::ComparisonQuestion& question = job.scenario.question();
+  if (!question.goal.is_asked && question.conditions.empty()) return;
+  const auto parsed = sim::parse_scenario(job.file, vocabulary());
+  if (!parsed) return;
   const auto print_variant = [&](const std::string& name,
                                  const std::vector<sim::Override>& changes) {
     std::vector<sim::Override> overrides = overrides_of(selection);
     overrides.insert(overrides.end(), changes.begin(), changes.end());
-    const auto variant = sim::load_scenario(job.file, vocabulary(), overrides);
+    const auto variant = sim::read_scenario(*parsed, vocabulary(), overrides);
     for (const std::string& each : variant ? known_omissions(*variant, job.first_seed) : Words{}) {
       if (std::ranges::count(common, each) == 0)
         print("  " + escape_line(name + ": " + each) + "\n");
     }
   };
-  const sim::ComparisonQuestion& question = job.scenario.question();
   for (const std::string& name : question.incidents)
     print_variant("incident " + name, {{kIncidentPath, name}});
   for (const auto& each : question.candidates)

@@ -42,6 +42,20 @@ timeline:
 candidates: { reads: read-repair, trees: merkle }
 """
 
+LUCKY_PASS = """
+cluster: { nodes: 3, partitions: 2 }
+membership: { remove-after: never }
+versions: timestamp
+timeline:
+  - { label: cut, at: 40s, isolate: node-3, for: 2s }
+  - { label: missed, write: { keys: key-1..key-5, via: node-1 } }
+candidates:
+  fast: { sync: merkle, sync.merkle.period: 10s }
+  slow: { sync: merkle, sync.merkle.period: 1m }
+  hinted: { sync: merkle+hinted-handoff, sync.merkle.period: 1m }
+goal: { require: { converged-after: 30s } }
+"""
+
 
 class Measured(Comparison):
     def candidates(self, text, *words):
@@ -70,6 +84,11 @@ class Measured(Comparison):
             # The stale node needs one of the two replies. A current node needs neither.
             needless = needed if via == "node-3" else 2 * needed
             self.assertAlmostEqual(ledger["needless_data"], needless, delta=needless / 10)
+
+    def test_a_slow_pass_that_happens_to_come_in_time_gets_a_warning(self):
+        text = self.text(LUCKY_PASS, "--seeds", 1)
+        self.assertIn("slow may meet the time limit only by luck", text)
+        self.assertEqual(text.count("by luck"), 1)
 
     def test_each_limit_shows_its_worst_value(self):
         question = QUESTION + "goal: { require: { converged-after: 1m, min-copies: 1 } }\n"
