@@ -40,13 +40,13 @@ std::vector<std::string> settings_sentences(const ComparisonRecord& record) {
     std::string flags = "--set " + shell_word("candidate=" + name);
     std::string settings;
     for (const auto& [path, value] : record.candidate_settings[best->strategy])
-      append_item(settings, fmt::format("{}: {}", path, value));
+      append_item(settings, fmt::format("{}={}", path, value));
     for (const auto& [path, value] : varied_parameters(record, *best)) {
-      append_item(settings, fmt::format("{}: {}", path, value));
+      append_item(settings, fmt::format("{}={}", path, value));
       flags += " --set " + shell_word(fmt::format("{}={}", path, value));
     }
     out.push_back(fmt::format("Settings of {} ({}): {}{}.", name, flags,
-                              settings.empty() ? "those of the scenario" : "{ " + settings + " }",
+                              settings.empty() ? "those of the scenario" : settings,
                               record.all_flags.empty() ? "" : ", and then your --set flags"));
   }
   return out;

@@ -441,7 +441,7 @@ tl::expected<ParsedFile, Diagnostics> parse_text(const std::string& file, const 
   std::vector<std::string> notes;
   Loader loader(vocabulary, problems, notes, is_keyed);
   std::optional<Tree> tree = loader.load(file, text);
-  if (!tree) return tl::unexpected(problems.take());
+  if (!tree || !problems.empty()) return tl::unexpected(problems.take());
   if (tree->find("name") == nullptr) {
     const std::string path = is_builtin(file) ? file.substr(file.find(':') + 1) : file;
     const std::string stem = path_stem(path);

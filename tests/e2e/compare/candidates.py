@@ -48,7 +48,7 @@ class Candidates(Comparison):
         self.assertIn("cut off", " ".join(rejoin("explain", *cut, "candidate=full-sync").stdout.split()))
 
     def test_the_report_gives_the_settings_of_the_winner(self):
-        sentence = "Settings of hints (--set candidate=hints): { sync: hinted-handoff, sync.hinted-handoff.window: 20s }."
+        sentence = "Settings of hints (--set candidate=hints): sync=hinted-handoff, sync.hinted-handoff.window=20s."
         for words in (), ("-v",), ("--out", "html=-"):
             self.assertIn(sentence, self.text(QUESTION, "--seeds", 1, *words))
         self.assertEqual(self.only(QUESTION, "--seeds", 1)["candidates"][0]["settings"],
@@ -57,7 +57,7 @@ class Candidates(Comparison):
 
     def test_the_settings_include_the_varied_parameter_that_won(self):
         text = self.text(OUTAGE + "candidates: { trees: merkle }", "--seeds", 1, "--vary", "sync.merkle.period=2s,1m")
-        self.assertIn("(--set candidate=trees --set sync.merkle.period=1m): { sync: merkle, sync.merkle.period: 1m }", text)
+        self.assertIn("(--set candidate=trees --set sync.merkle.period=1m): sync=merkle, sync.merkle.period=1m", text)
 
     def test_a_name_in_sync_gets_a_hint(self):
         for command in "run", "fuzz", "explain", "compare":
