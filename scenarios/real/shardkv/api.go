@@ -64,6 +64,10 @@ func (n *node) routes() http.Handler {
 	scanRPC.register(mux, n, &n.syncTraffic)
 	offerRPC.register(mux, n, &n.syncTraffic)
 	importRPC.register(mux, n, &n.syncTraffic)
+	if n.syncMode == syncTrees {
+		compareRPC.register(mux, n, &n.syncTraffic)
+		fetchRPC.register(mux, n, &n.syncTraffic)
+	}
 	return mux
 }
 

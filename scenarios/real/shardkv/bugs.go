@@ -1,6 +1,9 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // bug names a deliberate mistake that the -bugs flag can switch on.
 type bug string
@@ -20,7 +23,10 @@ const (
 
 type bugSet map[bug]bool
 
-func parseBugs(list string) (bugSet, error) {
+// The other bugs are in the repair that -sync trees replaces, or break a promise that it does not make.
+var bugsWithTrees = []bug{joinOnce, handoffOnce, drainUnderReplicated, smallRingPanic}
+
+func parseBugs(list, syncMode string) (bugSet, error) {
 	bugs := bugSet{}
 	for _, name := range splitList(list) {
 		switch bug(name) {
@@ -29,6 +35,9 @@ func parseBugs(list string) (bugSet, error) {
 			bugs[bug(name)] = true
 		default:
 			return nil, fmt.Errorf("unknown bug %q", name)
+		}
+		if syncMode == syncTrees && !slices.Contains(bugsWithTrees, bug(name)) {
+			return nil, fmt.Errorf("bug %q does not apply to -sync trees", name)
 		}
 	}
 	return bugs, nil

@@ -59,6 +59,9 @@ type view struct {
 	roster roster
 	alive  map[string]bool
 	owners [partitionCount][]string
+
+	number     int                            // Counts the views of this process.
+	ownerSince [partitionCount]map[string]int // The number of the view in which each owner last became one.
 }
 
 func (v *view) owns(name string, p int) bool { return slices.Contains(v.owners[p], name) }
@@ -130,7 +133,7 @@ func (c *cluster) state() state { return c.view().roster[c.name].State }
 func (c *cluster) update(change func(*view)) {
 	c.viewMu.Lock()
 	defer c.viewMu.Unlock()
-	v := &view{roster: c.current.roster, alive: maps.Clone(c.current.alive)}
+	v := &view{roster: c.current.roster, alive: maps.Clone(c.current.alive), number: c.current.number + 1}
 	change(v)
 	weights := map[string]int{}
 	for name, m := range v.roster {
@@ -141,6 +144,13 @@ func (c *cluster) update(change func(*view)) {
 	ring := hashring.NewWithWeights(weights)
 	for p := range v.owners {
 		v.owners[p], _ = ring.GetNodes(fmt.Sprint("partition/", p), min(c.copies, len(weights)))
+		v.ownerSince[p] = map[string]int{}
+		for _, name := range v.owners[p] {
+			v.ownerSince[p][name] = v.number
+			if c.current.owns(name, p) {
+				v.ownerSince[p][name] = c.current.ownerSince[p][name]
+			}
+		}
 	}
 	c.current = v
 	select {

@@ -13,6 +13,7 @@ import (
 const (
 	syncDigest = "digest"
 	syncFull   = "full"
+	syncTrees  = "trees"
 )
 
 type config struct {
@@ -26,7 +27,7 @@ func parseFlags() (c config, err error) {
 	flag.StringVar(&c.name, "name", "", "unique name of this node (required)")
 	flag.StringVar(&c.addr, "addr", "127.0.0.1:7000", "IP:PORT for HTTP; gossip uses the next port")
 	flag.StringVar(&c.dataDir, "data", "", "data directory (required)")
-	flag.StringVar(&c.syncMode, "sync", syncDigest, "kind of sync: digest or full")
+	flag.StringVar(&c.syncMode, "sync", syncDigest, "kind of sync: digest, full or trees")
 	flag.IntVar(&c.copies, "copies", 3, "copies of each partition; the same on all nodes")
 	seeds := flag.String("seeds", "", "comma-separated HTTP addresses of nodes to join")
 	bugs := flag.String("bugs", "", "comma-separated bugs to switch on")
@@ -38,8 +39,8 @@ func parseFlags() (c config, err error) {
 		return c, errors.New("-name and -data are required")
 	case c.copies < 1:
 		return c, errors.New("-copies must be at least 1")
-	case c.syncMode != syncDigest && c.syncMode != syncFull:
-		return c, errors.New("-sync must be digest or full")
+	case c.syncMode != syncDigest && c.syncMode != syncFull && c.syncMode != syncTrees:
+		return c, errors.New("-sync must be digest, full or trees")
 	}
 	if _, err := gossipAddr(c.addr); err != nil {
 		return c, err
@@ -50,7 +51,7 @@ func parseFlags() (c config, err error) {
 			return c, fmt.Errorf("-seeds: %w", err)
 		}
 	}
-	c.bugs, err = parseBugs(*bugs)
+	c.bugs, err = parseBugs(*bugs, c.syncMode)
 	return c, err
 }
 

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -30,6 +31,8 @@ type node struct {
 
 	serving atomic.Bool // The node has joined the peers that it can reach.
 	ready   atomic.Bool // The node has caught up since its start.
+
+	replaying sync.Map // The owners whose hints are being sent.
 
 	syncTraffic, statusTraffic traffic
 }
@@ -61,6 +64,10 @@ func run(cfg config) (err error) {
 	}
 	if n.cluster, err = openCluster(cfg, n.store); err != nil {
 		return err
+	}
+	if cfg.syncMode == syncTrees {
+		n.store.openHints()
+		go n.replayPeriodically(ctx)
 	}
 	server := &http.Server{Handler: n.routes(), ReadTimeout: time.Minute, IdleTimeout: 2 * idleTimeout}
 	go func() {

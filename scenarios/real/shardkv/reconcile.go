@@ -26,6 +26,7 @@ type reconciler struct {
 	timedOut  map[string]bool                    // Peers to skip for the rest of the round.
 	pulled    [partitionCount]map[string]summary // Each peer's copy at the last successful pull.
 	attempted [partitionCount]bool               // A handoff has begun and not finished.
+	schedules [partitionCount]schedule
 }
 
 // run returns when the context ends or the node has drained.
@@ -77,10 +78,12 @@ func (r *reconciler) round(ctx context.Context, s survey) bool {
 
 	done := s.complete && s.connected(v)
 	for p := 0; p < partitionCount && ctx.Err() == nil; p++ {
-		if v := r.cluster.view(); v.owns(r.name, p) {
-			done = r.pull(ctx, p, v, s) && done
-		} else {
+		if v := r.cluster.view(); !v.owns(r.name, p) {
 			done = r.handOff(ctx, p, v, s) && done
+		} else if r.syncMode == syncTrees {
+			done = r.repair(ctx, p, v, s) && done
+		} else {
+			done = r.pull(ctx, p, v, s) && done
 		}
 	}
 	r.checkReady(s)
@@ -188,12 +191,16 @@ func (r *reconciler) handOff(ctx context.Context, p int, v *view, s survey) bool
 	return true
 }
 
-// syncWith lets an unresponsive peer cost one timeout in a round, not one for each partition.
 func (r *reconciler) syncWith(ctx context.Context, peer string, t transfer) bool {
+	return r.try(peer, func() error { return r.sync(ctx, t) })
+}
+
+// try lets an unresponsive peer cost one timeout in a round, not one for each partition.
+func (r *reconciler) try(peer string, exchange func() error) bool {
 	if r.timedOut[peer] {
 		return false
 	}
-	err := r.sync(ctx, t)
+	err := exchange()
 	var netErr net.Error
 	r.timedOut[peer] = errors.As(err, &netErr)
 	return err == nil

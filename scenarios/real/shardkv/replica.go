@@ -20,6 +20,9 @@ var (
 	scanRPC   = rpc[scanRequest, page]{"/peer/scan", pageTimeout, (*node).onScan}
 	offerRPC  = rpc[batch, []string]{"/peer/offer", pageTimeout, (*node).onOffer}
 	importRPC = rpc[batch, bool]{"/peer/import", pageTimeout, (*node).onImport}
+
+	compareRPC = rpc[compareRequest, []difference]{"/peer/compare", pageTimeout, (*node).onCompare}
+	fetchRPC   = rpc[fetchRequest, []record]{"/peer/fetch", pageTimeout, (*node).onFetch}
 )
 
 var errNotOwner = errors.New("the node does not own the partition")
@@ -27,6 +30,7 @@ var errNotOwner = errors.New("the node does not own the partition")
 type statusRequest struct {
 	Incarnation incarnation
 	Copies      int
+	Trees       bool
 	Roster      roster
 }
 
@@ -52,8 +56,15 @@ func (n *node) onStatus(req statusRequest) (status, error) {
 	if req.Copies != n.copies {
 		return status{}, fmt.Errorf("%s runs with -copies %d", n.name, n.copies)
 	}
+	// Without summaries, a node with trees would look empty to the others.
+	if req.Trees != (n.syncMode == syncTrees) {
+		return status{}, fmt.Errorf("%s runs with -sync %s", n.name, n.syncMode)
+	}
 	n.cluster.merge(req.Roster)
-	partitions := n.store.summaries(req.Incarnation)
+	var partitions [partitionCount]summary
+	if n.syncMode != syncTrees {
+		partitions = n.store.summaries(req.Incarnation)
+	}
 	return status{n.name, n.incarnation, n.cluster.view().roster, n.seeds, partitions}, nil
 }
 

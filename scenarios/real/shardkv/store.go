@@ -41,10 +41,12 @@ type store struct {
 	bugs  bugSet
 	clock clock
 
-	mu     sync.RWMutex
-	db     *bolt.DB
-	parts  [partitionCount]partition
-	sealed bool
+	mu        sync.RWMutex
+	db        *bolt.DB
+	parts     [partitionCount]partition
+	trees     [partitionCount]tree // Nil without -sync trees.
+	hintCount int
+	sealed    bool
 }
 
 func bucketName(p int) []byte { return []byte{'p', byte(p)} }
@@ -62,6 +64,9 @@ func openStore(cfg config, self incarnation) (*store, error) {
 	return s, db.Update(func(tx *bolt.Tx) error {
 		for p := range s.parts {
 			s.parts[p].Epoch = uint64(self)
+			if cfg.syncMode == syncTrees {
+				s.trees[p] = tree{}
+			}
 			b, err := tx.CreateBucketIfNotExists(bucketName(p))
 			if err != nil {
 				return err
@@ -93,6 +98,15 @@ func (s *store) account(p int, r record, delta int) {
 	s.parts[p].Digest ^= binary.BigEndian.Uint64(hash[:])
 	s.parts[p].Records += delta
 	s.parts[p].Revision++
+	if s.trees[p] != nil && delta > 0 {
+		s.trees[p].set(r.Key, r.Version)
+	}
+}
+
+func (s *store) readTree(p int, read func(tree)) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	read(s.trees[p])
 }
 
 // view requires the lock.
@@ -109,6 +123,23 @@ func (s *store) get(key string, asker incarnation) (r record, covered bool) {
 	p := partitionOf(key)
 	s.view(p, func(b *bolt.Bucket) { r = decodeRecord(key, b.Get([]byte(key))) })
 	return r, slices.Contains(s.parts[p].covered, asker)
+}
+
+// fetch returns the records of the first keys. It stops at about pageBytes, or at a missing key.
+func (s *store) fetch(p int, keys []string) (records []record) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	s.view(p, func(b *bolt.Bucket) {
+		size := 0
+		for _, key := range keys {
+			raw := b.Get([]byte(key))
+			if size += len(key) + len(raw); raw == nil || size > pageBytes && len(records) > 0 {
+				return
+			}
+			records = append(records, decodeRecord(key, raw))
+		}
+	})
+	return records
 }
 
 // wanted returns the keys of the offered records that are newer than the stored ones.
@@ -238,14 +269,15 @@ func (s *store) drop(p int, snapshot partition) error {
 		return err
 	}))
 	s.parts[p] = partition{summary: summary{Epoch: snapshot.Epoch + 1}}
+	clear(s.trees[p])
 	return nil
 }
 
-// sealIfEmpty makes an empty store reject all further records.
+// sealIfEmpty makes a store without records or hints reject all further records.
 func (s *store) sealIfEmpty() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.sealed = !slices.ContainsFunc(s.parts[:], func(p partition) bool { return p.Records > 0 })
+	s.sealed = s.hintCount == 0 && !slices.ContainsFunc(s.parts[:], func(p partition) bool { return p.Records > 0 })
 	return s.sealed
 }
 

@@ -36,7 +36,7 @@ func (r *reconciler) survey(ctx context.Context) survey {
 
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	req := statusRequest{r.incarnation, r.copies, s.roster}
+	req := statusRequest{r.incarnation, r.copies, r.syncMode == syncTrees, s.roster}
 	for addr := range targets {
 		wg.Add(1)
 		go func(addr string) {
@@ -45,6 +45,7 @@ func (r *reconciler) survey(ctx context.Context) survey {
 			if err == nil {
 				r.cluster.merge(peer.Roster)
 				r.reconnect(peer.Roster[peer.Name])
+				r.startReplay(peer.Name)
 			}
 			mu.Lock()
 			defer mu.Unlock()
