@@ -204,6 +204,9 @@ struct SyncOptions {
   std::uint32_t page_items = 4096;  // lowers the size of every batch that is counted in items
   // Each key stands for this many (`preload.scale`). Batches, trees and ranges shrink to match.
   std::uint32_t scale = 1;
+  // Unless it is zero, a periodic pass begins at this time, and later periods count from there.
+  Duration pass_at{};
+  std::uint32_t pass_turn = 0;  // Passes take peers and partitions in turn from this position on.
 };
 
 // The source of the timestamp of a write.

@@ -118,6 +118,8 @@ struct Operate {
   // request.
   Value value;
   ClientId client;  // none: `clients` take turns
+  // A write pads its values to this size. With 0, they are as long as the preloaded ones.
+  std::uint64_t value_bytes = 0;
 };
 // Operations drawn one by one, each by (seed, label of the step, client, number): so that leaving
 // one out moves no other. A client has one open at a time.

@@ -146,7 +146,7 @@ foreach(subject racing whole_cost artefacts calculated)
   rejoin_test("e2e/compare: ${subject}" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()
-foreach(subject recommendations service incidents candidates measured)
+foreach(subject recommendations service incidents candidates measured phases caveats)
   rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()

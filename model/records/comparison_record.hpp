@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "model/fields.hpp"
+#include "model/records/caveats.hpp"
 #include "model/records/recommendation.hpp"
 #include "model/release.hpp"
 #include "model/run_record.hpp"
@@ -86,6 +87,16 @@ enum class RunEnd : std::uint8_t {
 };
 [[nodiscard]] std::string_view to_name(RunEnd end);
 
+// A time that is longer if the run is repeated with its periodic passes at another phase.
+struct WorstPhase {
+  std::int64_t value = 0;  // It is INT64_MAX if the pass would have come after the goal's limit.
+  // These settings of `fetch` give that repetition.
+  Duration pass_at{};
+  std::uint32_t pass_turn = 0;
+  friend bool operator==(const WorstPhase&, const WorstPhase&) = default;
+  REJOIN_FIELDS(value, pass_at, pass_turn)
+};
+
 struct ComparedRun {
   RunEnd end = RunEnd::died;
   Verdict verdict = Verdict::fail;
@@ -106,9 +117,12 @@ struct ComparedRun {
   std::string explained{};
   std::string why{};
   RequestLedger requests{};
+  std::map<std::string, WorstPhase> worst_phase{};  // by metric; only those of the goal
+  std::string hazard{};  // If the run is that of a hazard, this describes it: `a fast clock`.
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
   REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,
-                promises_checked, details, late_period, is_replayable, explained, why, requests)
+                promises_checked, details, late_period, is_replayable, explained, why, requests,
+                worst_phase, hazard)
 };
 
 // The field that chooses one of the `incidents` of a file. A comparison varies it.
@@ -207,6 +221,7 @@ struct ComparisonRecord {
   std::string distortion{};  // why the estimates at this scale may be far off, if they may
   // By strategy. Empty unless the strategies are the `candidates` of the file.
   std::vector<std::vector<CandidateSetting>> candidate_settings{};
+  Caveats caveats{};  // see sim/explore/compare/caveats/caveats.hpp
 };
 
 }  // namespace rejoin

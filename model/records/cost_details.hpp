@@ -5,12 +5,22 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "model/fields.hpp"
 #include "model/records/ledger.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
+
+// A moment at which a fault began or ended.
+struct FaultEdge {
+  MonotonicTime at{};
+  // The first time before the next edge at which a periodic pass repaired a copy.
+  std::optional<MonotonicTime> pass_repair{};
+  friend bool operator==(const FaultEdge&, const FaultEdge&) = default;
+  REJOIN_FIELDS(at, pass_repair)
+};
 
 struct CostDetails {
   using Metrics = std::map<std::string, std::optional<std::int64_t>>;
@@ -47,13 +57,14 @@ struct CostDetails {
   // At the end, the running owners of the partition that has the fewest, and how many it needs.
   std::uint32_t copies_left = 0;
   std::uint32_t copies_wanted = 0;
+  std::vector<FaultEdge> fault_edges{};  // in the order of time
 
   friend bool operator==(const CostDetails&, const CostDetails&) = default;
   REJOIN_FIELDS(latencies_with_failures, without_passes, dropped_hints, needless_repair,
                 missed_rate, held_up_operations, has_blocked_clients, time_error, ledgers,
                 unrepaired_keys, undeleted_keys, is_repaired_by_pass, dropped_tombstones,
                 recovery_from, recovery_until, bytes_after_recovery, has_hidden_values, unmeasured,
-                halted, copies_left, copies_wanted)
+                halted, copies_left, copies_wanted, fault_edges)
 };
 
 }  // namespace rejoin

@@ -54,6 +54,8 @@ void AntiEntropy::repair(PartitionId partition, std::vector<NodeId> sources) {
 }
 
 void AntiEntropy::start() {
+  pass_ = manager_.options().pass_turn;
+  if (options_.visits != 0) next_ = PartitionId(manager_.options().pass_turn);
   if (options_.period > Duration::zero()) schedule();
 }
 
@@ -63,6 +65,9 @@ void AntiEntropy::schedule() {
     wait +=
         uniform(manager_.random(options_.name, period_++, 0), {Duration::zero(), options_.jitter});
   }
+  const Duration pass_at = manager_.options().pass_at;
+  if (pass_at != Duration::zero() && manager_.now() < MonotonicTime(pass_at))
+    wait = std::min(wait, MonotonicTime(pass_at) - manager_.now());
   manager_.arm(*this, kPassTimer, manager_.now() + wait);
   manager_.bus().publish(fact::PassScheduled{wait});
 }

@@ -179,33 +179,6 @@ std::vector<std::string> halt_warnings(const ComparisonRecord& record) {
   return out;
 }
 
-// Passes begin at the same times in every seed, so more seeds do not show such luck.
-std::set<std::string> lucky_pass_warnings(const ComparisonRecord& record) {
-  std::set<std::string> out;
-  const auto limits_time = [](const Requirement& each) {
-    return each.at_most && is_repair_time(each.metric);
-  };
-  if (std::ranges::none_of(record.goal.require, limits_time)) return out;
-  const auto is_lucky = [](const ComparedRun& run) {
-    return run.details.is_repaired_by_pass && run.late_period != Duration::zero();
-  };
-  for (const Recommendation& condition : record.recommendations.conditions) {
-    for (const RankedCandidate& each : condition.candidates) {
-      if (each.rank == CandidateRank::disqualified) continue;
-      for (const RankedCandidate& part : each.parts()) {
-        const auto runs = runs_of(record, part.strategy, part.cell);
-        const auto run = std::ranges::find_if(runs, is_lucky);
-        if (run == runs.end()) continue;
-        out.insert(
-            fmt::format("{} may meet the time limit only by luck: a periodic pass came soon after "
-                        "the fault, but its passes are {} apart. Try the fault at other times.",
-                        each.name, to_text(ParamValue(run->late_period))));
-      }
-    }
-  }
-  return out;
-}
-
 // The worst of its incidents.
 Promises promises_of(const Analysis& analysis, const RankedCandidate& candidate) {
   Promises out = Promises::none;
@@ -468,7 +441,6 @@ std::vector<std::string> advice_warnings(const ComparisonRecord& record) {
     std::string reversal = advice::reversal_by_total(record, condition);
     if (out.empty() && !reversal.empty()) out.push_back(std::move(reversal));
   }
-  for (const std::string& luck : advice::lucky_pass_warnings(record)) out.push_back(luck);
   for (std::string& halt : advice::halt_warnings(record)) out.push_back(std::move(halt));
   if (std::string harm = advice::later_harm(record); !harm.empty()) out.push_back(std::move(harm));
   if (!record.distortion.empty())

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/params.hpp"
 #include "reports/comparison/parts.hpp"
 
 namespace rejoin::reports {
@@ -20,6 +21,7 @@ const ComparedRun& typical_run(const ComparisonRecord& record, const RankedCandi
 
 std::optional<std::int64_t> ranked_value(const ComparedRun& run, const std::string& metric) {
   static_assert(kNever == Duration::max().count());
+  if (run.worst_phase.contains(metric)) return run.worst_phase.at(metric).value;
   const auto& latencies = run.details.latencies_with_failures;
   if (latencies.contains(metric)) return latencies.at(metric);
   const std::optional<std::int64_t> value = metric_of(run, metric);
@@ -98,6 +100,14 @@ const ComparedRun& witness_of(const ComparisonRecord& record, const RankedCandid
   return full != nullptr ? *full : record.run(candidate.strategy, candidate.cell, defeat.witness);
 }
 
+std::string phase_flag(const Defeat& defeat, const ComparedRun& witness) {
+  const auto phase = witness.worst_phase.find(defeat.subject);
+  if (phase == witness.worst_phase.end()) return {};
+  const WorstPhase& worst = phase->second;
+  return " --set fetch.pass-at=" + to_text(ParamValue(worst.pass_at)) +
+         (worst.pass_turn == 0 ? "" : " --set fetch.pass-turn=" + std::to_string(worst.pass_turn));
+}
+
 bool is_repair_time(const std::string& metric) {
   return metric == "converged_after_ns" || metric == "redundant_after_ns";
 }
@@ -107,6 +117,8 @@ bool lacks_halted_copy(const ComparedRun& run) {
 }
 
 bool waits_for_pass(const Defeat& defeat, const ComparedRun& witness) {
+  if (defeat.kind == Defeat::Kind::never && witness.worst_phase.contains(defeat.subject))
+    return true;
   const CostDetails& details = witness.details;
   return leaves_keys_behind(defeat, witness) && witness.late_period != Duration::zero() &&
          (details.undeleted_keys == 0 || details.dropped_tombstones.empty());

@@ -13,7 +13,7 @@
 namespace rejoin::reports {
 
 // The metric as a goal sees it: a failed operation is infinitely slow, and the operations that
-// waited behind it have failed too.
+// waited behind it have failed too. A time is that of the worst phase of the periodic passes.
 [[nodiscard]] std::optional<std::int64_t> ranked_value(const ComparedRun& run,
                                                        const std::string& metric);
 // None if one of them is, and kNever likewise.
@@ -39,6 +39,8 @@ namespace rejoin::reports {
 // The run that shows its defeat.
 [[nodiscard]] const ComparedRun& witness_of(const ComparisonRecord& record,
                                             const RankedCandidate& candidate);
+// Returns the flag, after a space, that gives the run the phase of its defeat, if it needs one.
+[[nodiscard]] std::string phase_flag(const Defeat& defeat, const ComparedRun& witness);
 // Whether the defeat is that some copies were never repaired.
 [[nodiscard]] bool leaves_keys_behind(const Defeat& defeat, const ComparedRun& witness);
 // Whether a later periodic pass might still have repaired them.

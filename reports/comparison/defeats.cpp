@@ -131,6 +131,11 @@ std::string defeat_cause(const ComparisonRecord& record, const Recommendation& c
   if (is_above && defeat.subject == "failed_operations" &&
       ranked_value(run, defeat.subject) > metric_of(run, defeat.subject))
     return "this includes those that waited behind a failing one";
+  if (const std::string flag = phase_flag(defeat, run); !flag.empty() && !is_dearer) {
+    return fmt::format(
+        "if a periodic pass begins just before the fault ends, the {} too late; see{}",
+        defeat.kind == Defeat::Kind::never ? "next comes" : "repair ends", flag);
+  }
   if (!is_repair_time(defeat.subject)) return {};
   std::string late = defeats::of_late_repair(defeat, run);
   // A narrow defeat is not due to a different way of repairing.
@@ -146,6 +151,16 @@ std::string defeat_evidence(const ComparisonRecord& record, const RankedCandidat
   if (candidate.rank != CandidateRank::disqualified) return {};
   const ComparedRun& run = witness_of(record, candidate);
   return run.end == RunEnd::whole ? run.why : run.says;
+}
+
+std::string lasting_harm(const ComparedRun& run) {
+  if (run.end == RunEnd::died) return run.says;
+  if (defeats::only_deletes_are_undone(run)) return "deleted keys return";
+  if (const std::int64_t lost = metric_of(run, "lost_writes").value_or(0); lost != 0)
+    return counted(static_cast<std::uint64_t>(lost), "write") + " lost";
+  if (const std::int64_t keys = run.details.unrepaired_keys; keys != 0)
+    return counted(static_cast<std::uint64_t>(keys), "key") + " never repaired";
+  return run.broken.empty() ? "" : "violates " + run.broken.front().invariant;
 }
 
 std::string harm_words(const ComparisonRecord& record, const RankedCandidate& result) {

@@ -9,6 +9,7 @@
 #include "reports/comparison/advice.hpp"
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/candidate.hpp"
+#include "reports/comparison/caveats.hpp"
 #include "reports/comparison/defeats.hpp"
 #include "reports/comparison/limits.hpp"
 #include "reports/comparison/omissions.hpp"
@@ -259,6 +260,7 @@ Json incidents_json(const ComparisonRecord& record, const Recommendation& condit
   Json out = Json::array();
   for (const RankedCandidate& each : candidate.incidents) {
     const std::uint64_t seed = record.first_seed + shown_seed(record, each);
+    const std::string phase = each.defeat ? phase_flag(*each.defeat, witness_of(record, each)) : "";
     out.push_back({{"name", record.recommendations.incidents[out.size()]},
                    {"cell", each.cell},
                    {"result", harm_words(record, each)},
@@ -267,7 +269,7 @@ Json incidents_json(const ComparisonRecord& record, const Recommendation& condit
                    {"evidence", defeat_evidence(record, each)},
                    {"cost", number(each.cost)},
                    {"ledger", ledger_json(ledger_of(record, each))},
-                   {"command", command_of(record, each.strategy, each.cell, seed)}});
+                   {"command", command_of(record, each.strategy, each.cell, seed) + phase}});
   }
   return out;
 }
@@ -327,6 +329,33 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
   });
 }
 
+Json attacked_json(const ComparisonRecord& record, const AttackedCandidate& candidate) {
+  const auto result = [&](const HazardResult& each) {
+    return Json{{"hazard", each.name},
+                {"outcome", outcome_name(each.outcome)},
+                {"detail", each.detail},
+                {"command", hazard_command(record, candidate, each)}};
+  };
+  return {{"name", candidate.name}, {"results", array_of(candidate.results, result)}};
+}
+
+Json caveats_json(const ComparisonRecord& record) {
+  const auto attack = [&record](const Attack& each) {
+    return Json{
+        {"recommendation", each.condition},
+        {"winner", attacked_json(record, each.winner)},
+        {"alternative", each.alternative ? attacked_json(record, *each.alternative) : Json()}};
+  };
+  Json out = {{"hazards", array_of(record.caveats.attacks, attack)},
+              {"break_even", Json()},
+              {"need_tombstones", Json::object()}};
+  if (const std::optional<BreakEven>& size = record.caveats.break_even)
+    out["break_even"] = {{"candidate", size->candidate}, {"added_keys", size->added_keys}};
+  for (const auto& [incident, names] : record.caveats.tombstones)
+    out["need_tombstones"][incident] = names;
+  return out;
+}
+
 // For each condition, the parts of each candidate's daily traffic.
 Json page_traffic(const ComparisonRecord& record) {
   return array_of(record.recommendations.conditions, [&record](const Recommendation& condition) {
@@ -366,7 +395,9 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
   if (std::string caveat = ledger_caveat(record); !caveat.empty())
     warnings.push_back(std::move(caveat));
   std::vector<std::string> reasons = settings_sentences(record);
-  for (std::string& each : loser_sentences(record)) reasons.push_back(std::move(each));
+  for (const auto& more :
+       {loser_sentences(record), hazard_sentences(record), assumption_sentences(record)})
+    reasons.insert(reasons.end(), more.begin(), more.end());
   return {{"goal", goal_sentence(record.goal)},
           {"answer", advice_sentence(record)},
           {"heads", array_of(table.columns, &Table::Column::title)},
@@ -437,6 +468,7 @@ std::string comparison_json(const ComparisonRecord& record, const Analysis& anal
   out["ledger_metric"] = ledger_metric(record);
   out["unmeasured"] = unmeasured_sentences(record);
   out["recommendations"] = docs::recommendations_json(record, all);
+  out["caveats"] = docs::caveats_json(record);
   return dumped(out, 1) + "\n";
 }
 

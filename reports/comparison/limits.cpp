@@ -58,6 +58,14 @@ Cell limit_cell(const ComparisonRecord& record, const RankedCandidate& candidate
                 const Requirement& limit) {
   const std::optional<std::int64_t> value = worst_value(record, candidate, limit);
   const bool is_met = value && margin_to(limit, *value) >= 0;
+  const auto parts = candidate.parts();
+  const bool is_only_late =
+      value == kNever && limit.at_most &&
+      std::ranges::all_of(parts, [&](const RankedCandidate& part) {
+        return worst_value(record, part, limit) != kNever ||
+               (part.defeat && waits_for_pass(*part.defeat, witness_of(record, part)));
+      });
+  if (is_only_late) return {"over " + value_text(limit.metric, limit.at_most), Paint::warn};
   return {value_text(limit.metric, value), is_met ? Paint::plain : Paint::warn};
 }
 

@@ -7,6 +7,7 @@
 
 #include "reports/comparison/advice.hpp"
 #include "reports/comparison/breakdown.hpp"
+#include "reports/comparison/caveats.hpp"
 #include "reports/comparison/settings.hpp"
 #include "reports/terminal/spark.hpp"
 
@@ -112,6 +113,10 @@ struct ComparisonSections {
     for (std::string& sentence : why_sentences(record, /*once=*/false))
       note(std::move(sentence), Paint::plain);
     warn(advice_warnings(record));
+    for (const auto& sentences : {hazard_sentences(record), assumption_sentences(record)}) {
+      for (const std::string& sentence : sentences) note(sentence, Paint::plain);
+    }
+    if (!record.caveats.attacks.empty()) add("Hazards", hazards_table(record));
     if (Table ledger = ledger_table(record); !ledger.rows.empty()) {
       add(ledger_title(record), std::move(ledger));
       if (std::string caveat = ledger_caveat(record); !caveat.empty())

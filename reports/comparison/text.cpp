@@ -11,6 +11,7 @@
 
 #include "reports/comparison/advice.hpp"
 #include "reports/comparison/breakdown.hpp"
+#include "reports/comparison/caveats.hpp"
 #include "reports/comparison/omissions.hpp"
 #include "reports/comparison/settings.hpp"
 #include "reports/comparison/tables.hpp"
@@ -43,6 +44,7 @@ class ComparisonText {
       for (const Cell& note : notes) page_.paragraph(note.text, 2, 2, note.paint);
     }
     std::vector<NextCommand> next = reproductions();
+    add_hazard_command(next);
     next.push_back({compare_command(record_) + " --out html --out markdown",
                     "Write an HTML report, and a table for a pull request."});
     put_next(page_, next);
@@ -111,13 +113,14 @@ class ComparisonText {
   }
 
   // A sentence is never cut, because it ends with the setting to change.
-  void omissions(std::size_t most) {
-    std::vector<std::string> sentences = comparison_omissions(record_);
+  void omissions(std::size_t most) { say_whole(comparison_omissions(record_), most, Paint::warn); }
+
+  void say_whole(std::vector<std::string> sentences, std::size_t most, Paint paint) {
     if (sentences.size() > most) {
       sentences[most - 1] += fmt::format(" [{} more with -v]", sentences.size() - most);
       sentences.resize(most);
     }
-    for (const std::string& each : sentences) page_.paragraph(each, 0, 2, Paint::warn);
+    for (const std::string& each : sentences) page_.paragraph(each, 0, 2, paint);
   }
 
   void unmeasured() {
@@ -135,6 +138,12 @@ class ComparisonText {
     const std::vector<std::string> losers = loser_sentences(record_);
     if (!losers.empty()) page_.blank();
     say_some(losers, Paint::plain, detail_ / 2);
+    caveats();
+  }
+
+  void caveats() {
+    for (const auto& sentences : {hazard_sentences(record_), assumption_sentences(record_)})
+      say_whole(sentences, record_.goal.is_asked ? 2 : 1, Paint::plain);
   }
 
   void candidates() {
@@ -157,6 +166,7 @@ class ComparisonText {
     for (std::string& each : loser_sentences(record_)) sentences.push_back(std::move(each));
     if (!sentences.empty()) page_.blank();
     for (const std::string& sentence : sentences) page_.paragraph(sentence, 0, 2);
+    caveats();
     // A matrix has too many causes for one screen. That of the closest candidate comes first.
     if (is_matrix && std::ranges::all_of(all.conditions, &Recommendation::best)) return;
     say_some(why_sentences(record_, /*once=*/true), Paint::plain, is_matrix ? 0 : 1);
@@ -278,6 +288,17 @@ class ComparisonText {
     std::vector<std::string> gaps = baseline_gaps(analysis_);
     std::ranges::reverse(gaps);
     say_some(gaps, Paint::warn);
+  }
+
+  void add_hazard_command(std::vector<NextCommand>& next) const {
+    for (const Attack& attack : record_.caveats.attacks) {
+      for (const HazardResult& each : attack.winner.results) {
+        if (each.outcome != HazardResult::Outcome::harmed) continue;
+        next.push_back({hazard_command(record_, attack.winner, each),
+                        "See why " + attack.winner.name + " does not survive " + each.title + "."});
+        return;
+      }
+    }
   }
 
   // Commands that repeat a run that failed the comparison, each with its purpose. If there is no

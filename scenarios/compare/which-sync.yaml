@@ -60,4 +60,6 @@ candidates:
   # Corrected designs: on a rejoin, compare all keys of both sides, in both directions.
   merge+hints: { sync: versioned-merge+hinted-handoff, versions: timestamp, sync.versioned-merge.source: all }
   merkle-10s: { sync: merkle, versions: timestamp, sync.merkle.source: all, sync.merkle.period: 10s }
+  # Trees on a rejoin, hints for short cuts, a slow pass for the rest, and versions that tolerate skew.
+  trees+hints: { sync: merkle+hinted-handoff, versions: hlc, sync.merkle.source: all, sync.merkle.period: 10m }
 goal: { minimize: outage-day-bytes, require: { converged-after: 20s } }

@@ -10,7 +10,9 @@ namespace {
     .help = "A sketch: compare a hash of each partition every minute, and do nothing on a rejoin",
     .details = "If the hashes differ, the two replicas list their keys and exchange the newer "
                "versions. A node that returns serves its old data until the next pass. `rejoin "
-               "compare which-sync` compares it with other designs.",
+               "compare which-sync` compares it with other designs. "
+               "Unlike most first sketches, it keeps a tombstone for every delete, forever; with "
+               "`tombstones.rule: none`, deleted keys return.",
     .settings = R"(
 versions: timestamp
 sync:

@@ -10,7 +10,9 @@ namespace {
     .help = "A sketch: on a rejoin, copy each partition from the freshest replica",
     .details = "The node asks the other replicas for their newest version, and merges a copy from "
                "the one with the latest. Like full-sync, it only fetches, and only after a rejoin. "
-               "`rejoin compare which-sync` compares it with other designs.",
+               "`rejoin compare which-sync` compares it with other designs. "
+               "Unlike most first sketches, it keeps a tombstone for every delete, forever; with "
+               "`tombstones.rule: none`, deleted keys return.",
     .settings = R"(
 versions: timestamp
 sync:

@@ -12,7 +12,9 @@ namespace {
         "The node pulls a key if the replica is ahead, pushes it if the replica is behind, and "
         "keeps both values if they are concurrent. It never learns of a key that was created while "
         "it was away. Clients read before they write, so that a write replaces the values before "
-        "it. `rejoin compare which-sync` compares it with other designs.",
+        "it. `rejoin compare which-sync` compares it with other designs. "
+        "Unlike most first sketches, it keeps a tombstone for every delete, forever; with "
+        "`tombstones.rule: none`, deleted keys return.",
     .settings = R"(
 versions: version-vector
 client: { read-first: true }

@@ -186,7 +186,7 @@ test(
     await page.setViewportSize({ width: 390, height: 844 });
     await settle(page);
     const cells = page.locator('table').first().locator('td');
-    assert.equal(await cells.count(), 8 * 7);
+    assert.equal(await cells.count(), 9 * 7);
     const boxes = await cells.evaluateAll((all) =>
       all.map((each) => each.getBoundingClientRect().toJSON()),
     );

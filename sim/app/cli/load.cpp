@@ -12,6 +12,7 @@
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/memory.hpp"
+#include "sim/explore/compare/caveats/hazards.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/hosting/witness.hpp"
 #include "sim/run/validate/check.hpp"
@@ -72,11 +73,15 @@ std::optional<sim::Scenario> with_needed_versions(const std::string& file,
   const auto schedule = plain->materialise(plain->seed());
   if (!schedule || schedule->node.store.versions != VersionScheme::none) return std::nullopt;
   overrides.push_back(simplest_versions());
-  auto scenario = sim::load_scenario(file, vocabulary(), overrides);
+  auto scenario = load_changed(file, overrides);
   if (!scenario) return std::nullopt;
   print_note("--sync " + *selection.sync +
              " needs versions, so this uses `versions: " + overrides.back().value + "`");
   return *std::move(scenario);
+}
+
+bool names_hazard(const sim::Override& each) {
+  return same_name(each.path, kHazardPath);
 }
 
 using ParsedFiles = std::map<std::string, tl::expected<sim::ParsedFile, sim::Diagnostics>>;
@@ -84,7 +89,8 @@ using ParsedFiles = std::map<std::string, tl::expected<sim::ParsedFile, sim::Dia
 // `cache` may be null.
 tl::expected<sim::Scenario, sim::Diagnostics> load_cached(
     const std::string& file, const std::vector<sim::Override>& overrides, ParsedFiles* cache) {
-  if (cache == nullptr) return sim::load_scenario(file, vocabulary(), overrides);
+  if (cache == nullptr || std::ranges::any_of(overrides, names_hazard))
+    return load_changed(file, overrides);
   if (!cache->contains(file)) cache->emplace(file, sim::parse_scenario(file, vocabulary()));
   const auto& parsed = cache->at(file);
   if (!parsed) return tl::unexpected(parsed.error());
@@ -174,6 +180,18 @@ tl::expected<std::vector<Job>, std::string> load_files(const Selection& selectio
 
 }  // namespace
 
+tl::expected<sim::Scenario, sim::Diagnostics> load_changed(const std::string& file,
+                                                           std::vector<sim::Override> overrides) {
+  std::optional<std::string> hazard;
+  for (const sim::Override& each : overrides) {
+    if (names_hazard(each)) hazard = each.value;
+  }
+  std::erase_if(overrides, names_hazard);
+  auto scenario = sim::load_scenario(file, vocabulary(), overrides);
+  if (scenario && hazard) return sim::with_hazard(*scenario, *hazard);
+  return scenario;
+}
+
 std::vector<sim::Override> overrides_of(const Selection& selection) {
   std::vector<sim::Override> out = selection.maelstrom_overrides;
   if (selection.system) out.push_back({.path = "cluster.system", .value = *selection.system});
@@ -198,8 +216,7 @@ std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool 
 
 bool is_loadable(const Selection& selection) {
   return std::ranges::all_of(selection.files, [&](const std::string& file) {
-    const auto scenario =
-        sim::load_scenario(sim::file_meant(file), vocabulary(), overrides_of(selection));
+    const auto scenario = load_changed(sim::file_meant(file), overrides_of(selection));
     return scenario && problems_of(*scenario, selection.seed.value_or(scenario->seed())).empty();
   });
 }

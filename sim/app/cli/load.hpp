@@ -53,4 +53,8 @@ using JobLoader = std::function<tl::expected<std::vector<Job>, std::string>(cons
 [[nodiscard]] std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed,
                                       bool in_worker = false);
 
+// Loads one file without printing its notes. Unlike load_scenario, it accepts `hazard=NAME`.
+[[nodiscard]] tl::expected<sim::Scenario, sim::Diagnostics> load_changed(
+    const std::string& file, std::vector<sim::Override> overrides);
+
 }  // namespace rejoin::app

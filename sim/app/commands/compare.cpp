@@ -21,6 +21,7 @@
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/app/search/compare_runs.hpp"
+#include "sim/explore/compare/caveats/caveats.hpp"
 #include "sim/explore/compare/compare.hpp"
 #include "sim/explore/compare/mixed.hpp"
 #include "sim/explore/compare/race.hpp"
@@ -96,7 +97,8 @@ sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand&
           .scale = plan.record.scale,
           .full_size_jobs = plan.size.full_size_jobs,
           .longest_run = plan.size.longest_run,
-          .prices_passes = needs_daily_costs(plan.record)};
+          .prices_passes = needs_daily_costs(plan.record),
+          .goal = plan.record.goal};
 }
 
 void enter_runs(sim::Compared compared, ComparisonRecord& record) {
@@ -105,6 +107,13 @@ void enter_runs(sim::Compared compared, ComparisonRecord& record) {
   record.seeds = compared.seeds;
   if (compared.interrupted) record.stopped = "interrupted";
   record.recommendations = sim::recommend(record);
+}
+
+std::vector<sim::CompareTask> next_ranking_tasks(const ComparisonPlan& plan) {
+  std::vector<sim::CompareTask> tasks;
+  if (plan.record.is_raced) tasks = sim::next_seeds(plan.record);
+  if (tasks.empty() && plan.size.confirms) tasks = sim::next_confirmations(plan.record);
+  return tasks.empty() ? sim::next_explanations(plan.record) : tasks;
 }
 
 // Fills in the record. Returns a status if the command cannot go on.
@@ -121,6 +130,7 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
                                               : ProgressLine::Style::always);
   options.on_progress = [&, saved = progress_seconds()](const sim::CompareProgress& now) mutable {
     const std::string doing = now.is_full_size  ? "runs at full size"
+                              : now.has_hazards ? "runs of hazards"
                               : record.is_raced ? fmt::format("runs of round {}", now.round)
                                                 : "runs";
     progress.show_search(
@@ -129,12 +139,16 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
     sources.save(finished);
     saved = progress_seconds();
   };
-  options.next_round = [&](const sim::Compared& so_far) {
-    enter_runs(so_far, record);
-    std::vector<sim::CompareTask> tasks;
-    if (record.is_raced) tasks = sim::next_seeds(record);
-    if (tasks.empty() && plan.size.confirms) tasks = sim::next_confirmations(record);
-    return tasks.empty() ? sim::next_explanations(record) : tasks;
+  options.next_round = [&, is_ranked = false](const sim::Compared& so_far) mutable {
+    if (!is_ranked) {
+      enter_runs(so_far, record);
+      std::vector<sim::CompareTask> tasks = next_ranking_tasks(plan);
+      if (!tasks.empty() || !command.runs_hazards) return tasks;
+      is_ranked = true;
+    }
+    sim::CaveatSearch search = sim::find_caveats(record, plan.scenarios, finished);
+    record.caveats = std::move(search.found);
+    return std::move(search.tasks);
   };
   std::optional<sim::MasterFailure> failure;
   if (command.spread) {
@@ -260,6 +274,9 @@ Flags declare_flags() {
          output_flags(infos_of(kFormats)) + Flags{verbose_flag()} +
          spread_flags("runs", "100, or one for each core if they are long") +
          Flags{{"--no-confirm", "", "Do not run the winners of a scaled comparison at full size"},
+               {"--no-hazards", "",
+                "Do not test the winner against the standard hazards, with more data, or without "
+                "tombstones"},
                {"--restart", "", "Run everything again instead of resuming"},
                Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}
                    .completed_by(complete_files)};
@@ -390,12 +407,13 @@ Action read_flags(Args& args) {
   command.needs_all_seeds =
       args.has("--seeds") || !command.baseline.empty() || !command.save_baseline.empty();
   command.may_confirm = !args.has("--no-confirm");
+  command.runs_hazards = !args.has("--no-hazards");
   command.restart = args.has("--restart");
   command.spread = read_spread(args, command.jobs);
   command.chunk = args.text("--chunk");
   if (!command.chunk.empty()) {
     args.forbid({"--on", "--restart", "--out", "--open", "--baseline", "--save-baseline",
-                 "--reference", "--metrics", "--verbose", "--no-confirm"},
+                 "--reference", "--metrics", "--verbose", "--no-confirm", "--no-hazards"},
                 "cannot be combined with --chunk, which only writes runs");
   }
   return [command] { return execute(command); };
@@ -409,7 +427,8 @@ const bool kRegistered = Commands::add(
      .details =
          "Every strategy gets the same faults, clients and delays, so differences are paired by "
          "seed and have 95% confidence intervals. The report recommends the strategy that best "
-         "meets the file's `goal`. Violations that the file expects disqualify no strategy.",
+         "meets the file's `goal`, and says which standard hazards it does not survive. Violations "
+         "that the file expects disqualify no strategy.",
      .examples = {{"compare which-sync",
                    "Show which of the usual sync designs survive six common incidents."},
                   {"compare compare/outages",

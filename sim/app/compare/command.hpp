@@ -20,7 +20,8 @@ struct CompareCommand : sim::planning::CompareRequest {
   std::string baseline{};       // a name; empty: none is compared with
   OutRequests outputs{};
   bool verbose = false;
-  bool may_confirm = true;         // scaled winners, at full size
+  bool may_confirm = true;  // scaled winners, at full size
+  bool runs_hazards = true;
   bool restart = false;            // instead of resuming
   std::optional<Spread> spread{};  // none: the runs are made on this machine
   std::string chunk{};             // the file for the runs of one chunk; empty: a whole comparison

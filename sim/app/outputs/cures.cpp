@@ -146,8 +146,7 @@ std::optional<Rerun> prepare(Selection selection, const Change& change, const Ru
   cure.flags += join(change.settings, "", set_flag);
   selection.overrides.insert(selection.overrides.end(), change.settings.begin(),
                              change.settings.end());
-  auto scenario =
-      sim::load_scenario(sim::file_meant(record.file), vocabulary(), overrides_of(selection));
+  auto scenario = load_changed(sim::file_meant(record.file), overrides_of(selection));
   if (!scenario || !problems_of(*scenario, record.seed).empty()) return std::nullopt;
   return Rerun{std::move(cure), *std::move(scenario), selection.expectations};
 }

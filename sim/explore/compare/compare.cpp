@@ -11,7 +11,9 @@
 #include "model/unmet.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
+#include "sim/explore/compare/caveats/caveats.hpp"
 #include "sim/explore/compare/pass_price.hpp"
+#include "sim/explore/compare/worst_phase.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/explore/values/value_tracer.hpp"
@@ -54,11 +56,14 @@ ComparedRun explained_run(Schedule schedule, const std::string& invariant,
 
 ComparedRun run_of(const Scenario& scenario, const CompareTask& task,
                    const CompareOptions& options) {
+  if (!task.variant.empty()) return variant_run(scenario, task, options);
   auto schedule = draw_runnable(scenario, Variation::of_seed(task.seed));
   if (!schedule) return without_end(schedule.error());
   schedule->preload.scale = task.is_full_size ? 1 : options.scale;
   if (!task.explains.empty()) return explained_run(*schedule, task.explains, options.run);
-  return compared_run(*schedule, options.run, options.prices_passes);
+  ComparedRun out = compared_run(*schedule, options.run, options.prices_passes);
+  out.worst_phase = worst_phases(*schedule, options.run, options.goal, out);
+  return out;
 }
 
 // Of the tasks in `asked`, which are in the order of their rounds.
@@ -70,7 +75,7 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
   out.seeds = 0;
   for (const CompareTask& task : asked) {
     const auto run = finished.find(task);
-    if (run == finished.end() || !task.explains.empty()) continue;
+    if (run == finished.end() || !task.explains.empty() || !task.variant.empty()) continue;
     if (task.is_full_size) {
       out.confirmations.push_back({task.strategy, task.cell, run->second});
       continue;
@@ -199,7 +204,8 @@ Compared compare(const std::vector<std::vector<Scenario>>& scenarios,
     const auto goes_on = [&, began = std::chrono::steady_clock::now()](std::uint64_t done) {
       const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
       if (options.on_progress) {
-        options.on_progress({done, tasks.size(), took.count(), round, tasks.front().is_full_size});
+        options.on_progress({done, tasks.size(), took.count(), round, tasks.front().is_full_size,
+                             !tasks.front().variant.empty()});
       }
       out.interrupted = out.interrupted || (options.interrupted && options.interrupted());
       return !out.interrupted;

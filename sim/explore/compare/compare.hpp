@@ -33,8 +33,9 @@ struct CompareTask {
   bool is_full_size = false;  // a confirmation of scaled runs
   std::string
       explains{};  // an invariant: the task repeats a run, only for the cause of its violation
+  std::string variant{};  // a hazard or another change of the scenario (caveats/caveats.hpp)
   friend auto operator<=>(const CompareTask&, const CompareTask&) = default;
-  REJOIN_FIELDS(seed, cell, strategy, is_full_size, explains)
+  REJOIN_FIELDS(seed, cell, strategy, is_full_size, explains, variant)
 };
 using FinishedRuns = std::map<CompareTask, ComparedRun>;
 
@@ -52,6 +53,7 @@ struct CompareProgress {
   double seconds = 0;  // like the counts, of this round
   std::uint32_t round = 1;
   bool is_full_size = false;
+  bool has_hazards = false;
 };
 
 // Called now and then, with the number of tasks that are done. False: stop.
@@ -73,6 +75,7 @@ struct CompareOptions {
   // Takes the place of run_tasks.
   std::function<bool(const std::vector<CompareTask>&, FinishedRuns&, const GoesOn&)> elsewhere{};
   bool prices_passes = false;  // with further runs, if need be (pass_price.hpp)
+  Goal goal{};                 // Its times are also measured at the worst phase (worst_phase.hpp).
 };
 
 // `scenarios`: of each strategy its cells.

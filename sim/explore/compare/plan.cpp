@@ -279,10 +279,11 @@ void note_small_values(const Scenario& scenario, std::uint64_t seed, Words& note
     return;
   for (const Step& step : schedule->timeline) {
     const auto* const load = std::get_if<action::Operate>(&step.action);
-    if (load == nullptr || load->kind != OperationKind::write || load->keys.size() < kDataSetKeys)
+    if (load == nullptr || load->kind != OperationKind::write || load->keys.size() < kDataSetKeys ||
+        load->value_bytes != 0)
       continue;
     notes.push_back(
-        "note: `write` stores values of a few bytes, which favours full copies; `preload` sets "
+        "note: `write` stores values of a few bytes, which favours full copies; `value-size` sets "
         "their size\n");
     return;
   }
@@ -518,12 +519,14 @@ tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
     command.vary.push_back(
         {.path = condition.path, .values = condition.values, .is_from_file = true});
   }
-  const auto selects = [](const auto& each) { return same_name(each.path, kCandidatePath); };
-  if (std::ranges::any_of(command.selection.overrides, selects) ||
-      std::ranges::any_of(command.vary, selects)) {
-    return tl::unexpected(
-        error_text("`rejoin compare` runs all candidates, so it cannot set or vary `candidate`",
-                   "--set candidate=NAME is for `rejoin run`, `fuzz` and `explain`"));
+  for (const std::string& path : Words{std::string(kCandidatePath), kHazardPath}) {
+    const auto selects = [&path](const auto& each) { return same_name(each.path, path); };
+    if (std::ranges::none_of(command.selection.overrides, selects) &&
+        std::ranges::none_of(command.vary, selects))
+      continue;
+    return tl::unexpected(error_text(
+        fmt::format("`rejoin compare` runs all {0}s, so it cannot set or vary `{0}`", path),
+        "--set " + path + "=NAME is for `rejoin run`, `fuzz` and `explain`"));
   }
   if (command.strategies.empty()) command.candidates = question.candidates;
   if (!command.candidates.empty()) {

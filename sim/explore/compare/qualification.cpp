@@ -208,6 +208,10 @@ void require_same_service(const ComparisonRecord& record,
 }  // namespace
 }  // namespace qualification
 
+bool meets_goal(const Goal& goal, const ComparedRun& run) {
+  return !qualification::disqualification(goal, {&run}, 0);
+}
+
 void qualify(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates) {
   for (RankedCandidate& each : candidates) qualification::assess(record, each);
   const std::uint64_t fewest = std::ranges::min(candidates, {}, &RankedCandidate::seeds).seeds;

@@ -59,8 +59,8 @@ std::uint64_t seeds_for_best(const ComparisonRecord& record, const RankedCandida
 
 bool is_far_from_limits(const ComparisonRecord& record, const RankedCandidate& candidate) {
   for (const Requirement& limit : record.goal.require) {
-    for (const auto value :
-         reports::values_of(record, candidate.strategy, limit.metric, candidate.cell)) {
+    for (const ComparedRun& run : reports::runs_of(record, candidate.strategy, candidate.cell)) {
+      const auto value = reports::ranked_value(run, limit.metric);
       if (!value) continue;
       if ((limit.at_most && *value > *limit.at_most / 2) ||
           (limit.at_least && *value / 2 < *limit.at_least))

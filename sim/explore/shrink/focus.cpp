@@ -17,7 +17,6 @@ constexpr Duration kNear = 1s;
 constexpr std::size_t kFewOperations = 10;
 constexpr std::size_t kOperationsMax = 500;
 
-// Only a workload has a `value-size`.
 Action action_of(const Operation& operation) {
   const NodeId via = operation.via.is_none() ? operation.served_by : operation.via;
   if (operation.kind == OperationKind::write && operation.value != to_name(operation.id)) {

@@ -197,7 +197,7 @@ class Plainer {
   void operate(std::size_t i) {
     using action::Operate;
     offer_defaults(i, &Operate::background, &Operate::clients, &Operate::client, &Operate::every,
-                   &Operate::level);
+                   &Operate::level, &Operate::value_bytes);
     if (!std::get<Operate>(schedule_.timeline[i].action).direct) offer_defaults(i, &Operate::via);
     offer_defaults(i, &Operate::expect);
   }

@@ -385,7 +385,7 @@ void Timeline::plan(std::size_t step, MonotonicTime at, Act act, std::uint64_t k
 }
 
 void Timeline::operate(std::size_t step, const action::Operate& operate) {
-  const auto requests = workload_.begin(schedule_.timeline[step], operate);
+  const auto requests = workload_.begin(schedule_.timeline[step], operate, schedule_.preload);
   for (const auto& [client, its] : requests) steps_[step].operations_left += its.size();
   operations_open_ += steps_[step].operations_left;
   for (const auto& [client, its] : requests) {

@@ -12,10 +12,19 @@ Consistency level_of(const action::Operate& operate, const ClientOptions& option
   return operate.kind == OperationKind::read ? options.read : options.write;
 }
 
+void pad_value(Value& name, std::uint64_t bytes, const Preload& preload) {
+  if (!preload.empty()) {
+    name = sized_value(name, bytes == 0 ? preload.value_bytes : bytes);
+  } else if (bytes > name.size()) {
+    name.resize(static_cast<std::size_t>(bytes), '.');
+  }
+}
+
 }  // namespace
 
 std::map<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& step,
-                                                                  const action::Operate& operate) {
+                                                                  const action::Operate& operate,
+                                                                  const Preload& preload) {
   std::map<ClientId, std::vector<OperationRequest>> out;
   std::size_t i = 0;
   const auto add = [&](const Key& key, const Value& value) {
@@ -27,6 +36,7 @@ std::map<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& st
     Value otherwise = named                                      ? to_name(id)
                       : operate.kind == OperationKind::increment ? "1"
                                                                  : Value{};
+    if (operate.kind == OperationKind::write) pad_value(otherwise, operate.value_bytes, preload);
     std::vector<OperationRequest>& its = out[client];
     its.reserve(operate.keys.size() / operate.clients + 1);
     its.push_back({.id = id,

@@ -101,7 +101,7 @@ class Workload {
 
   // For each client what it is to do for that step, which fires now.
   [[nodiscard]] std::map<ClientId, std::vector<OperationRequest>> begin(
-      const Step& step, const action::Operate& operate);
+      const Step& step, const action::Operate& operate, const Preload& preload = {});
   // What the client is to do now, as the operation of that number. None: it has finished a final
   // step. `absent`: the nodes that have not joined yet.
   [[nodiscard]] std::optional<OperationRequest> begin(const Load& load,

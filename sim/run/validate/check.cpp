@@ -127,6 +127,8 @@ class Checker {
       }
       if (operate->direct && operate->via.is_none())
         complain(step, "a direct read needs a node (`via`)");
+      if (operate->value_bytes > kValueBytesMax)
+        complain(step, "`value-size` must be at most " + to_text(ParamValue(Size{kValueBytesMax})));
     } else if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
       if (auto problem = problem_of(*workload)) complain(step, *std::move(problem));
       const std::uint64_t operations = expected_operations(*workload);

@@ -60,6 +60,11 @@ void add_workload_sizes(const Schedule& schedule, const Step& step, action::Work
   }
 }
 
+// With preloaded data, padding takes no memory.
+std::uint64_t allocated_bytes(const Schedule& schedule, const action::Operate& operate) {
+  return operate.value.size() + (schedule.preload.empty() ? operate.value_bytes : 0);
+}
+
 // As if every operation wrote the largest value to a key of its own.
 bool values_surely_fit(const Schedule& schedule, std::uint64_t factor, std::uint64_t bytes) {
   std::uint64_t operations = 0;
@@ -71,7 +76,7 @@ bool values_surely_fit(const Schedule& schedule, std::uint64_t factor, std::uint
       largest = std::max(largest, workload->value_size.max);
     } else if (const auto* operate = std::get_if<action::Operate>(&step.action)) {
       operations += operate->keys.size();
-      largest = std::max<std::uint64_t>(largest, operate->value.size());
+      largest = std::max(largest, allocated_bytes(schedule, *operate));
     }
   }
   return largest == 0 || operations <= bytes / factor / largest;
@@ -91,7 +96,8 @@ ValueMemory value_memory(const Schedule& schedule, std::uint32_t copies,
     if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
       add_workload_sizes(schedule, step, *workload, sizes);
     } else if (const auto* operate = std::get_if<action::Operate>(&step.action)) {
-      for (const Key& key : operate->keys) sizes.add(operate->kind, key, operate->value.size());
+      for (const Key& key : operate->keys)
+        sizes.add(operate->kind, key, allocated_bytes(schedule, *operate));
     }
     if (sizes.written_bytes - before > most_bytes) {
       most_bytes = sizes.written_bytes - before;

@@ -343,6 +343,14 @@ const std::vector<Field>& fields() {
       FIELD("fetch.timeout", node.sync.fetch_timeout, "Timeout of one request", kMillisecond),
       FIELD("fetch.attempts", node.sync.fetch_attempts, "Attempts per source", kCount),
       FIELD("fetch.backoff", node.sync.retry_backoff, "Delay between attempts", kMillisecond),
+      FIELD("fetch.pass-at", node.sync.pass_at,
+            "Begin a periodic pass at this time, and count later periods from it; 0s counts them "
+            "from the start of each node",
+            kSubject),
+      FIELD("fetch.pass-turn", node.sync.pass_turn,
+            "Rotate the order in which periodic passes take peers, and partitions with `visits`, "
+            "by this many places",
+            kSubject),
 
       FIELD("client.write", client.write,
             "Replicas that must acknowledge a write: W, out of `cluster.replication`", kLevel,

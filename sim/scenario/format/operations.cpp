@@ -71,6 +71,13 @@ const Form<Operate> ScheduleReader::kOperate = {
      operand_tree<true>},
     {"element", "string", "Set element; required by `discard`", by<&Self::read_element>,
      operand_tree<false>},
+    {"value-size", "size", "Pad each written value to this size (default: `preload.value-size`)",
+     [](Self& self, const Entry& entry, Operate& out) {
+       const auto size = self.read_as<Size>(entry.value, entry.key, ParamType::size);
+       // No value is shorter than its name, so one byte means the same as no padding.
+       if (size) out.value_bytes = std::max<std::uint64_t>(size->bytes, 1);
+     },
+     [](const Operate& operate) { return tree_of(Size{operate.value_bytes}); }},
 };
 
 const Form<Operate> ScheduleReader::kOperateOptions = {
@@ -136,6 +143,10 @@ void ScheduleReader::check_change(const Entry& entry, const Operate& operate) {
   const Tree* const by = entry.value.find("by");
   if (by != nullptr && operate.kind != OperationKind::increment) {
     problems_.add(by->mark, "`by` applies only to `increment`");
+  }
+  const Tree* const size = entry.value.find("value-size");
+  if (size != nullptr && operate.kind != OperationKind::write) {
+    problems_.add(size->mark, "`value-size` applies only to `write` and `overwrite`");
   }
   const Tree* const element = entry.value.find("element");
   if (element != nullptr && operate.kind != OperationKind::add &&

@@ -40,6 +40,7 @@ WHICH_SYNC = {
     "anti-entropy": [f"stale for {seconds}s" for seconds in (60, 60, 60, 120 - 67, 60, 120 - 62)],
     "merge+hints": ["ok"] * 6,
     "merkle-10s": ["ok"] * 6,
+    "trees+hints": ["ok"] * 6,
 }
 
 

@@ -42,20 +42,6 @@ timeline:
 candidates: { reads: read-repair, trees: merkle }
 """
 
-LUCKY_PASS = """
-cluster: { nodes: 3, partitions: 2 }
-membership: { remove-after: never }
-versions: timestamp
-timeline:
-  - { label: cut, at: 40s, isolate: node-3, for: 2s }
-  - { label: missed, write: { keys: key-1..key-5, via: node-1 } }
-candidates:
-  fast: { sync: merkle, sync.merkle.period: 10s }
-  slow: { sync: merkle, sync.merkle.period: 1m }
-  hinted: { sync: merkle+hinted-handoff, sync.merkle.period: 1m }
-goal: { require: { converged-after: 30s } }
-"""
-
 
 class Measured(Comparison):
     def candidates(self, text, *words):
@@ -85,10 +71,14 @@ class Measured(Comparison):
             needless = needed if via == "node-3" else 2 * needed
             self.assertAlmostEqual(ledger["needless_data"], needless, delta=needless / 10)
 
-    def test_a_slow_pass_that_happens_to_come_in_time_gets_a_warning(self):
-        text = self.text(LUCKY_PASS, "--seeds", 1)
-        self.assertIn("slow may meet the time limit only by luck", text)
-        self.assertEqual(text.count("by luck"), 1)
+    def test_write_steps_use_their_own_value_size_or_the_preloaded_one(self):
+        preload = "preload: { keys: old-1..old-10, value-size: 1KiB }"
+        for more, own, size in (preload, None, 1024), (preload, "4KiB", 4096), ("", "2KiB", 2048), (preload, "0B", 0):
+            flags = ("--set", f"timeline.missed.overwrite.value-size={own}") if own else ()
+            needed = self.candidates(READ_REPAIR + more, *flags)["trees"]["ledger"]["needed_data"]
+            self.assertAlmostEqual(needed / 50, size + 25, delta=15)
+        for path, says in ("reads.read.value-size=1KiB", "only to `write`"), ("missed.overwrite.value-size=1GiB", "at most 16MiB"):
+            self.assertIn(says, self.compare(READ_REPAIR, "--set", f"timeline.{path}", status=2).stderr)
 
     def test_each_limit_shows_its_worst_value(self):
         question = QUESTION + "goal: { require: { converged-after: 1m, min-copies: 1 } }\n"

@@ -38,9 +38,11 @@ def ranks(recommendation):
 
 
 class Comparison(Case):
+    flags = ("--no-hazards",)  # caveats.py tests the hazards
+
     def compare(self, text, *words, status=0):
         seeds = () if "--seeds" in words else ("--seeds", 6)
-        done = rejoin("compare", self.file(text), *seeds, *words)
+        done = rejoin("compare", self.file(text), *seeds, *self.flags, *words)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done
 

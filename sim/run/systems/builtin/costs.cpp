@@ -66,6 +66,7 @@ void Costs::end_steady_state() {
 
 // A repair that is under way goes on, unless the fault that has ended may have blocked it.
 void Costs::begin_repair(MonotonicTime at, bool ends_fault) {
+  if (edges_.empty() || edges_.back().at != at) edges_.push_back({.at = at});
   if (is_repairing() && (has_only_crashes_ || !ends_fault)) return;
   if (!is_repairing()) longest_repair_ = std::max(longest_repair_, caught_up_ - outage_ended_);
   outage_ended_ = at;
@@ -126,7 +127,9 @@ void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& f
   if (is_steady_) return in_steady_state(at, fact);
   if (absorb_repair(source.node, fact)) return;
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
-    if (written->stored) look_at_key(at, written->key, false);
+    if (!written->stored) return;
+    if (written->cause == fact::WriteCause::repair) on_repair_write(at, source.node, written->key);
+    look_at_key(at, written->key, false);
   } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
     look_at_key(at, removed->key, false);
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
@@ -147,13 +150,24 @@ void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& f
   }
 }
 
+bool Costs::is_in_pass(NodeId node, PartitionId partition) const {
+  const auto pass = passes_.lower_bound({partition, NodeId{}});
+  return pass != passes_.end() && pass->first == partition &&
+         !catching_up_.contains({node, partition});
+}
+
+void Costs::on_repair_write(MonotonicTime at, NodeId node, const Key& key) {
+  if (passes_.empty() || edges_.empty() || edges_.back().pass_repair) return;
+  // Once a crash is repaired, a pass can only overtake a write that is on its way.
+  if (has_only_crashes_ && !is_repairing()) return;
+  if (is_in_pass(node, run_.world.partition_of_key(key))) edges_.back().pass_repair = at;
+}
+
 void Costs::look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add) {
   if (run_.world.copy_of(node, history) == Copy::current) {
     if (behind_.erase({history.number, node}) == 0) return;
     caught_up_ = at;
-    const auto pass = passes_.lower_bound({history.partition, NodeId{}});
-    is_repaired_by_pass_ = pass != passes_.end() && pass->first == history.partition &&
-                           !catching_up_.contains({node, history.partition});
+    is_repaired_by_pass_ = is_in_pass(node, history.partition);
   } else if (may_add) {
     behind_.emplace(history.number, node);
   }
@@ -257,6 +271,7 @@ void Costs::add_to(RunRecord& record) {
        upkeep(price.day_bytes) + Ledger{.probes = static_cast<std::int64_t>(daily_polls_)}}};
   count_unrepaired(record.cost_details);
   count_copies(record.cost_details);
+  record.cost_details.fault_edges = edges_;
   stalls_.add_to(record.cost_details);
   causes_.add_to(record.cost_details, run_.schedule.node);
 

@@ -62,6 +62,8 @@ class Costs final : public RunObserver {
   [[nodiscard]] bool is_repairing() const { return !behind_.empty() || is_replacing_; }
   void begin_repair(MonotonicTime at, bool ends_fault);
   void look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add);
+  [[nodiscard]] bool is_in_pass(NodeId node, PartitionId partition) const;
+  void on_repair_write(MonotonicTime at, NodeId node, const Key& key);
   void look_at_all(MonotonicTime at);
   void count_copies(CostDetails& details) const;
   void count_unrepaired(CostDetails& details) const;
@@ -91,6 +93,7 @@ class Costs final : public RunObserver {
   Duration longest_repair_{};  // of the earlier outages
   Latencies latencies_;        // of operations that ended during a repair
   ClientStalls stalls_;
+  std::vector<FaultEdge> edges_;
 };
 
 }  // namespace rejoin::sim

@@ -12,6 +12,7 @@
 #include "protocols/sync/promises.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/systems/builtin/unused.hpp"
+#include "sim/run/systems/builtin/upkeep.hpp"
 #include "sim/run/systems/layout.hpp"
 
 namespace rejoin::sim {
@@ -214,6 +215,10 @@ std::vector<std::string> doubts_about(const Schedule& schedule) {
         "nothing copies the data of a node that leaves: name a mechanism in `sync`, or set "
         "`cluster.rebalance: staged`");
   }
+  const SyncOptions& sync = schedule.node.sync;
+  if ((sync.pass_at != 0ns || sync.pass_turn != 0) && pass_cycle(schedule.node) == 0ns)
+    out.emplace_back(
+        "`fetch.pass-at` and `fetch.pass-turn` have no effect without periodic passes");
   if (auto warning = placement_warning(schedule)) out.push_back(*std::move(warning));
   return out;
 }

@@ -1,0 +1,42 @@
+// The standard hazards: short timelines that attack the usual weak points of a sync design.
+//
+// A hazard keeps the cluster and the strategy of a scenario, and replaces its data, faults and
+// checks. It takes about a minute of virtual time, however slow the strategy's timers are: hints
+// and tombstones expire early, and a `repair` step stands for the next periodic passes.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "sim/scenario/scenario.hpp"
+#include "sim/scenario/yaml/tree.hpp"
+
+namespace rejoin::sim {
+
+struct Hazard {
+  std::string name;
+  std::string title;
+  std::string steps;  // YAML, with placeholders such as {victim}
+  std::string nemesis{};
+  std::uint64_t seeds = 1;
+  std::uint32_t nodes = 2;  // It does not fit a smaller cluster.
+  bool outlasts_retention = false;
+};
+[[nodiscard]] const std::vector<Hazard>& hazards();
+
+// Copies that are stale at the step with this label have to wait for a periodic pass.
+inline constexpr std::string_view kBeforePassLabel = "before-pass";
+
+// Returns the scenario of the hazard. Its description is a phrase such as `a fast clock`. The
+// error says why the hazard does not fit.
+[[nodiscard]] tl::expected<Scenario, Diagnostics> with_hazard(const Scenario& scenario,
+                                                              const std::string& name);
+
+// Reads a changed copy of the scenario's tree, as if it came from the same files.
+[[nodiscard]] tl::expected<Scenario, Diagnostics> read_again(
+    const Scenario& scenario, Tree tree, const std::vector<Override>& overrides);
+
+}  // namespace rejoin::sim

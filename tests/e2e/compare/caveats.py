@@ -1,0 +1,118 @@
+"""The hazards that a winner does not survive, and the assumptions behind the answer."""
+
+import json
+import shlex
+import unittest
+
+from recommendations import OUTAGE, Comparison, rejoin
+
+ROBUST = "sync: merkle+hinted-handoff, versions: hlc, sync.merkle.source: all, sync.merkle.period: 1d"
+
+
+def outcomes(candidate, outcome):
+    return {each["hazard"]: each["detail"] for each in candidate["results"] if each["outcome"] == outcome}
+
+
+def which_sync(*words):
+    return json.loads(rejoin("compare", "which-sync", "--seeds", 1, "--out", "json=-", *words).stdout)
+
+
+class WhichSync(Comparison):
+    @classmethod
+    def setUpClass(cls):
+        cls.report = which_sync()
+
+    def test_the_robust_design_survives_what_the_winner_does_not(self):
+        attack, = self.report["caveats"]["hazards"]
+        harms = outcomes(attack["winner"], "harmed")
+        self.assertEqual(list(harms), ["holder-dies", "holder-wiped", "fast-clock"])
+        self.assertEqual((harms["holder-dies"], harms["fast-clock"]), ("50 keys never repaired", "2 writes lost"))
+        self.assertEqual(attack["alternative"]["name"], "trees+hints")
+        self.assertEqual(outcomes(attack["alternative"], "harmed"), {})
+        self.assertIn("holder-dies", outcomes(attack["alternative"], "late"))
+
+    def test_the_command_of_each_hazard_has_the_same_outcome(self):
+        attack, = self.report["caveats"]["hazards"]
+        for each in attack["winner"]["results"] + attack["alternative"]["results"]:
+            done = rejoin(*shlex.split(each["command"])[1:])
+            self.assertEqual(done.returncode, int(each["outcome"] == "harmed"), each)
+
+    def test_hazards_change_nothing_else(self):
+        nothing = {"hazards": [], "break_even": None, "need_tombstones": {}}
+        self.assertEqual(which_sync("--no-hazards"), {**self.report, "caveats": nothing})
+
+    def test_sketches_need_tombstones(self):
+        names = self.report["caveats"]["need_tombstones"]["deletes"]
+        self.assertLessEqual({"full-sync", "sync-manager", "version-vectors"}, set(names))
+        self.assertNotIn("hook-copy", names)
+
+
+class Hazards(Comparison):
+    flags = ()
+
+    def winner(self, settings, *words):
+        document = self.document(OUTAGE + f"candidates: {{ only: {{ {settings} }} }}", "--seeds", 1, *words)
+        return document["caveats"]["hazards"][0]["winner"]
+
+    def test_each_flaw_is_found_by_its_hazard(self):
+        for settings, harmful in [
+            (ROBUST, set()),
+            (ROBUST.replace("hlc", "timestamp"), {"fast-clock"}),
+            (ROBUST + ", tombstones: { rule: grace, grace: 10d }", {"old-deletes"}),
+            ("sync: cockroach", set()),
+        ]:
+            winner = self.winner(settings)
+            self.assertEqual(set(outcomes(winner, "harmed")), harmful, settings)
+            self.assertEqual(outcomes(winner, "untested"), {}, settings)
+        without_passes = ROBUST.replace("1d", "0s")
+        self.assertLessEqual({"holder-dies", "long-cut"}, set(outcomes(self.winner(without_passes), "harmed")))
+        self.assertIn("message-loss", outcomes(self.winner(without_passes.replace("+hinted-handoff", "")), "harmed"))
+
+    def test_no_setting_hides_a_flaw_or_invents_one(self):
+        for candidate, hazard, setting, status in [
+            ("merge+hints", "fast-clock", "network.latency=80ms", 1),
+            ("merge+hints", "fast-clock", "client.try-timeout=200ms", 1),
+            ("merge+hints", "fast-clock", "client.timestamps=client", 1),
+            ("merge+hints", "fast-clock", "client.timestamps=each-try", 1),
+            ("merge+hints", "long-cut", "membership.remove-after=5m", 0),
+            ("merge+hints", "long-cut", "membership.remove-after=1d", 1),
+            ("read-repair", "holder-wiped", "client.write=all", 1),
+        ]:
+            done = rejoin("run", "which-sync", "--set", f"candidate={candidate}", "--set", f"hazard={hazard}", "--set", setting)
+            self.assertEqual(done.returncode, status, (hazard, setting))
+
+    def test_counters_and_sets_get_their_own_operations(self):
+        for conflict, verb in ("counter", "increment"), ("set", "add"):
+            question = OUTAGE.replace("overwrite: {", "write: {").replace("write: {", verb + ": {").replace("timestamp", "hlc")
+            document = self.document(question + f"conflict: {conflict}\ncandidates: {{ hints: hinted-handoff }}", "--seeds", 1)
+            winner = document["caveats"]["hazards"][0]["winner"]
+            self.assertIn("holder-dies", outcomes(winner, "harmed"))
+            self.assertIn("fast-clock", outcomes(winner, "survived"))
+
+    def test_the_victim_and_the_holder_own_the_data_in_a_large_cluster(self):
+        winner = self.winner("sync: hinted-handoff", "--set", "cluster.nodes=7", "--set", "cluster.partitions=1")
+        self.assertEqual(outcomes(winner, "harmed")["holder-dies"], "50 keys never repaired")
+
+    def test_a_hazard_that_does_not_fit_is_not_survived(self):
+        question = "cluster: { replication: 1 }\ntimeline: [{ write: key-1 }]\ncandidates: { alone: none }"
+        self.assertIn("No hazard fits alone: it needs two copies", self.text(question, "--seeds", 1))
+
+    def test_wrong_uses_are_rejected(self):
+        for command, name, says in ("run", "fast-clok", "did you mean"), ("compare", "fast-clock", "runs all hazards"):
+            done = rejoin(command, "which-sync", "--set", f"hazard={name}")
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(says, done.stderr)
+
+    def test_the_winner_changes_at_the_predicted_size(self):
+        question = OUTAGE + """
+candidates: { lists: versioned-merge, trees: { sync: merkle, sync.merkle.period: 10m } }
+goal: { minimize: outage-day-bytes }"""
+        size = self.document(question, "--seeds", 1)["caveats"]["break_even"]
+        self.assertEqual(size["candidate"], "trees")
+        for percent, best in (80, "lists"), (120, "trees"):
+            keys = f"preload.keys=more-1..more-{size['added_keys'] * percent // 100}"
+            self.assertEqual(self.only(question, "--seeds", 1, "--no-hazards", "--set", keys)["best"], best)
+
+
+if __name__ == "__main__":
+    unittest.main()
