@@ -67,7 +67,7 @@ void AntiEntropy::schedule() {
   }
   const Duration pass_at = manager_.options().pass_at;
   if (pass_at != Duration::zero() && manager_.now() < MonotonicTime(pass_at))
-    wait = std::min(wait, MonotonicTime(pass_at) - manager_.now());
+    wait = (MonotonicTime(pass_at) - manager_.now() - Duration(1)) % options_.period + Duration(1);
   manager_.arm(*this, kPassTimer, manager_.now() + wait);
   manager_.bus().publish(fact::PassScheduled{wait});
 }

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "model/text/listing.hpp"
+#include "reports/comparison/advice/limits.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
-#include "reports/comparison/limits.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <functional>
 
-#include "reports/comparison/advice.hpp"
+#include "reports/comparison/advice/advice.hpp"
+#include "reports/comparison/advice/caveats.hpp"
+#include "reports/comparison/advice/settings.hpp"
 #include "reports/comparison/breakdown.hpp"
-#include "reports/comparison/caveats.hpp"
-#include "reports/comparison/settings.hpp"
 #include "reports/terminal/spark.hpp"
 
 namespace rejoin::reports {

@@ -9,11 +9,11 @@
 #include <algorithm>
 #include <limits>
 
-#include "reports/comparison/advice.hpp"
+#include "reports/comparison/advice/advice.hpp"
+#include "reports/comparison/advice/caveats.hpp"
+#include "reports/comparison/advice/settings.hpp"
 #include "reports/comparison/breakdown.hpp"
-#include "reports/comparison/caveats.hpp"
 #include "reports/comparison/omissions.hpp"
-#include "reports/comparison/settings.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/terminal/screen.hpp"
 

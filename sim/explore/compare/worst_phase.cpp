@@ -62,15 +62,26 @@ std::set<Duration> leads_of(const Schedule& schedule, const std::vector<FaultEdg
   return out;
 }
 
-// Whether the pass at `fetch.pass-at` repaired something after the edge.
-bool was_pass_useful(const Schedule& schedule, const ComparedRun& run, MonotonicTime edge) {
-  Duration period = Duration::max();
-  for (const SyncOptions::Mechanism& each : schedule.node.sync.mechanisms) {
-    if (pass_period(each) != 0ns) period = std::min(period, each.params.get<Duration>("period"));
+Duration shortest_period(const NodeOptions& node) {
+  Duration out = Duration::max();
+  for (const SyncOptions::Mechanism& each : node.sync.mechanisms) {
+    if (pass_period(each) != 0ns) out = std::min(out, each.params.get<Duration>("period"));
   }
+  return out;
+}
+
+// Whether a pass that began before the edge repaired something after it.
+bool was_pass_useful(const Schedule& schedule, const ComparedRun& run, MonotonicTime edge) {
+  const Duration period = shortest_period(schedule.node);
+  const Duration until_next = period - (edge - MonotonicTime(schedule.node.sync.pass_at)) % period;
   return std::ranges::any_of(run.details.fault_edges, [&](const FaultEdge& each) {
-    return each.pass_repair && *each.pass_repair >= edge &&
-           *each.pass_repair - MonotonicTime(schedule.node.sync.pass_at) < period;
+    return each.pass_repair && *each.pass_repair >= edge && *each.pass_repair - edge < until_next;
+  });
+}
+
+bool allows_whole_cycle(const NodeOptions& node, const std::vector<Requirement>& times) {
+  return std::ranges::all_of(times, [&node](const Requirement& each) {
+    return reports::is_repair_time(each.metric) && each.at_most >= pass_cycle(node).count();
   });
 }
 
@@ -78,10 +89,7 @@ bool was_pass_useful(const Schedule& schedule, const ComparedRun& run, Monotonic
 std::set<std::uint32_t> other_turns(const NodeOptions& node,
                                     const std::vector<Requirement>& times) {
   std::set<std::uint32_t> out;
-  const auto allows_whole_cycle = [&node](const Requirement& each) {
-    return reports::is_repair_time(each.metric) && each.at_most >= pass_cycle(node).count();
-  };
-  if (std::ranges::all_of(times, allows_whole_cycle)) return out;
+  if (allows_whole_cycle(node, times)) return out;
   const bool visits_some =
       std::ranges::any_of(node.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
         return each.params.has("visits") && each.params.get<std::int64_t>("visits") != 0;
@@ -119,7 +127,7 @@ class Search {
  private:
   void aim_at(std::size_t edge, std::uint32_t turn) {
     const std::vector<FaultEdge>& edges = worst_.details.fault_edges;
-    schedule_.node.sync.pass_turn = turn;
+    turn_ = turn;
     Duration useful{};
     Duration futile{};
     for (const Duration lead : leads_of(schedule_, edges, edge)) {
@@ -130,6 +138,12 @@ class Search {
       const Duration lead = std::chrono::floor<std::chrono::milliseconds>((useful + futile) / 2);
       (try_pass(edges[edge].at, lead) ? useful : futile) = lead;
     }
+    // If passes wait for much of a period, they can overlap, and the worst phase may be anywhere.
+    constexpr int kPhases = 12;
+    const Duration period = shortest_period(schedule_.node);
+    if (useful < period / 4 || allows_whole_cycle(schedule_.node, times_)) return;
+    for (int i = 1; i < kPhases; ++i)
+      try_pass(edges[edge].at, std::chrono::floor<std::chrono::milliseconds>(period / kPhases * i));
   }
 
   // Returns whether an even earlier pass could be worse.
@@ -137,6 +151,11 @@ class Search {
     if (misses_a_limit(worst_, times_)) return false;
     SyncOptions& sync = schedule_.node.sync;
     sync.pass_at = std::max<Duration>(edge.time_since_epoch() - lead, 1ms);
+    // An earlier pass may have fewer predecessors, but it must still meet the same peers.
+    const Duration period = shortest_period(schedule_.node);
+    const std::int64_t lost = (std::max(edge.time_since_epoch(), sync.pass_at) - 1ns) / period -
+                              (sync.pass_at - 1ns) / period;
+    sync.pass_turn = turn_ + static_cast<std::uint32_t>(lost);
     const ComparedRun other = compared_run(schedule_, options_);
     for (const Requirement& each : times_) {
       const auto value = reports::metric_of(other, each.metric);
@@ -149,6 +168,7 @@ class Search {
   Schedule schedule_;
   RunOptions options_;
   std::vector<Requirement> times_;
+  std::uint32_t turn_ = 0;
   ComparedRun worst_;  // This is the first run, with the longest times so far.
 };
 

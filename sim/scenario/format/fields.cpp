@@ -344,7 +344,7 @@ const std::vector<Field>& fields() {
       FIELD("fetch.attempts", node.sync.fetch_attempts, "Attempts per source", kCount),
       FIELD("fetch.backoff", node.sync.retry_backoff, "Delay between attempts", kMillisecond),
       FIELD("fetch.pass-at", node.sync.pass_at,
-            "Begin a periodic pass at this time, and count later periods from it; 0s counts them "
+            "Shift the periodic passes so that one begins at this time; with 0s, periods count "
             "from the start of each node",
             kSubject),
       FIELD("fetch.pass-turn", node.sync.pass_turn,

@@ -31,8 +31,8 @@ def drawn(seed):
     slow = draw.choice([96, 120, 160])
     return dict(nodes=draw.choice([3, 4]), partitions=draw.choice([4, 8]),
                 fault=["isolate", "crash"][seed % 2], length=[4, 12, 100][seed % 3],
-                sync=draw.choice(["merkle", "digest-list", "range"]), fast=slow // 4, slow=slow,
-                metric=draw.choice(["converged-after", "redundant-after"]), limit=slow * 6 // 10)
+                sync=draw.choice(["merkle", "digest-list", "range"]), fast=slow // 8, slow=slow,
+                metric=draw.choice(["converged-after", "redundant-after"]), limit=slow * 4 // 10)
 
 
 class Phases(Comparison):
@@ -61,6 +61,18 @@ class Phases(Comparison):
         for start in range(30, 110, 10):
             found = self.only(question, *ONE_SEED, "--set", f"timeline.fault.at={start}s")
             self.assertEqual(ranks(found), {"fast": "best", "slow": "disqualified"}, start)
+
+    def test_a_pass_that_waits_for_longer_than_its_period(self):
+        question = QUESTION.format(**{**USUAL, "sync": "range", "partitions": 8, "length": 70, "slow": 40, "limit": 7})
+        for start in 45, 50, 55:
+            found = self.only(question, *ONE_SEED, "--set", f"timeline.fault.at={start}s")
+            self.assertEqual(ranks(found)["slow"], "disqualified", start)
+
+    def test_a_write_that_needs_two_passes_to_reach_every_replica(self):
+        change = {"nodes": 5, "length": 3, "slow": 64, "limit": 78}
+        question = QUESTION.format(**{**USUAL, **change}).replace("isolate: node-3", "partition: [[others], [node-1]]")
+        found = self.only(question, *ONE_SEED, "--set", "timeline.fault.at=64s", "--set", "sync.merkle.direction=pull")
+        self.assertEqual(ranks(found)["slow"], "disqualified")
 
     def test_a_lucky_pass_does_not_win_on_speed(self):
         question = QUESTION.format(**{**USUAL, "fast": 30, "slow": 73, "limit": 200})

@@ -124,7 +124,14 @@ void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& f
   const World& world = run_.world;
   if (source.twin) return;
   causes_.absorb(at, source, fact);
-  if (is_steady_) return in_steady_state(at, fact);
+  if (is_steady_) {
+    // A pass may still be under way when the first fault comes.
+    const auto* const started = std::get_if<fact::RepairStarted>(&fact);
+    if ((started != nullptr && !started->claims) ||
+        is_any<fact::RepairCompleted, fact::RepairFailed>(fact))
+      absorb_repair(source.node, fact);
+    return in_steady_state(at, fact);
+  }
   if (absorb_repair(source.node, fact)) return;
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
     if (!written->stored) return;

@@ -1,4 +1,4 @@
-#include "reports/comparison/limits.hpp"
+#include "reports/comparison/advice/limits.hpp"
 
 #include <algorithm>
 #include <span>

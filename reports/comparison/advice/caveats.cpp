@@ -1,4 +1,4 @@
-#include "reports/comparison/caveats.hpp"
+#include "reports/comparison/advice/caveats.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "reports/comparison/advice.hpp"
+#include "reports/comparison/advice/advice.hpp"
 
 #include <fmt/format.h>
 
@@ -9,10 +9,10 @@
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
 #include "model/text/listing.hpp"
+#include "reports/comparison/advice/limits.hpp"
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
-#include "reports/comparison/limits.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 

@@ -1,4 +1,4 @@
-#include "reports/comparison/settings.hpp"
+#include "reports/comparison/advice/settings.hpp"
 
 #include <fmt/format.h>
 
