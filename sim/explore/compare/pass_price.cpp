@@ -1,10 +1,14 @@
 #include "sim/explore/compare/pass_price.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <tuple>
 #include <variant>
 
+#include "model/hash.hpp"
 #include "sim/run/systems/builtin/upkeep.hpp"
+#include "sim/run/verify/canonical.hpp"
 
 namespace rejoin::sim {
 
@@ -19,6 +23,8 @@ struct Pass {
 
 // Only the steps that create the data remain.
 Schedule at_rest(Schedule schedule) {
+  schedule.about.clear();
+  schedule.requests.clear();
   auto& steps = schedule.timeline;
   const auto is_fault = [](const Step& step) {
     return std::holds_alternative<action::Inject>(step.action);
@@ -53,6 +59,19 @@ std::optional<Pass> measure(Schedule schedule, std::size_t mechanism, Duration p
   return Pass{
       more("repair_bytes"), more("repair_cross_zone_bytes"),
       with.cost_details.ledgers["repair_bytes"] - without.cost_details.ledgers["repair_bytes"]};
+}
+
+// The incidents of a question differ only in their faults, so a worker measures their pass once.
+std::optional<Pass> measure_once(const Schedule& quiet, std::size_t mechanism, Duration period,
+                                 const RunOptions& options) {
+  constexpr std::size_t kRememberedMax = 256;
+  using Inputs = std::tuple<std::string, std::size_t, Duration>;
+  static std::map<Inputs, std::optional<Pass>> known;
+  if (known.size() == kRememberedMax) known.clear();
+  const auto [entry, is_new] =
+      known.try_emplace(Inputs{to_hex(hash128(encode_schedule(quiet))), mechanism, period});
+  if (is_new) entry->second = measure(quiet, mechanism, period, options);
+  return entry->second;
 }
 
 void charge(const Pass& pass, Duration period, Duration run_length, CostDetails::Metrics& costs,
@@ -98,7 +117,7 @@ void price_passes(const Schedule& schedule, const RunOptions& options, RunRecord
     if (period == 0ns) continue;
     std::optional<pass_price::Pass> pass;
     for (Duration room = 30s; !pass && room < 6h; room *= 8)
-      pass = pass_price::measure(quiet, i, loaded.time_since_epoch() + room, options);
+      pass = pass_price::measure_once(quiet, i, loaded.time_since_epoch() + room, options);
     if (!pass) return;
     pass_price::charge(*pass, period, record.virtual_end.time_since_epoch(), costs,
                        record.cost_details.ledgers);

@@ -128,9 +128,11 @@ class Search {
   void aim_at(std::size_t edge, std::uint32_t turn) {
     const std::vector<FaultEdge>& edges = worst_.details.fault_edges;
     turn_ = turn;
+    const Duration period = shortest_period(schedule_.node);
     Duration useful{};
     Duration futile{};
     for (const Duration lead : leads_of(schedule_, edges, edge)) {
+      if (lead > period) break;  // The phases repeat from here on.
       (try_pass(edges[edge].at, lead) ? useful : futile) = lead;
       if (futile != 0ns) break;
     }
@@ -140,8 +142,8 @@ class Search {
     }
     // If passes wait for much of a period, they can overlap, and the worst phase may be anywhere.
     constexpr int kPhases = 12;
-    const Duration period = shortest_period(schedule_.node);
-    if (useful < period / 4 || allows_whole_cycle(schedule_.node, times_)) return;
+    const bool was_easy = futile != 0ns && useful < period / 4;
+    if (was_easy || allows_whole_cycle(schedule_.node, times_)) return;
     for (int i = 1; i < kPhases; ++i)
       try_pass(edges[edge].at, std::chrono::floor<std::chrono::milliseconds>(period / kPhases * i));
   }
