@@ -161,6 +161,8 @@ class ComparisonText {
       page_.table(advice_table(record_.goal, all));
     }
     std::vector<std::string> sentences = settings_sentences(record_);
+    if (sentences.size() > 1 && record_.recommendations.conditions.size() == 1)
+      sentences.resize(1);  // The others are tied with it.
     if (sentences.size() > 1)
       sentences = {"Run a winner with --set candidate=NAME; -v shows the settings of each."};
     for (std::string& each : loser_sentences(record_)) sentences.push_back(std::move(each));

@@ -77,7 +77,9 @@ std::string sentence_of(const ComparisonRecord& record, const Attack& attack) {
   return fmt::format(
       "{}. The cheapest that does better is {}{}, which {}.", out, attack.alternative->name,
       has_one_cost ? " at " + value_text(record.goal.minimize, attack.alternative_cost) : "",
-      score_of(*attack.alternative));
+      count_of(*attack.alternative, Result::harmed) == 0
+          ? score_of(*attack.alternative)
+          : score_of(*attack.alternative) + ", and " + harm_clause(*attack.alternative));
 }
 
 Cell cell_of(const HazardResult& result) {

@@ -27,6 +27,21 @@ std::vector<CandidateSetting> varied_parameters(const ComparisonRecord& record,
   return out;
 }
 
+std::string settings_of(const ComparisonRecord& record, const RankedCandidate& winner) {
+  const std::string& name = record.strategies[winner.strategy];
+  std::string flags = "--set " + shell_word("candidate=" + name);
+  std::string settings;
+  for (const auto& [path, value] : record.candidate_settings[winner.strategy])
+    append_item(settings, fmt::format("{}={}", path, value));
+  for (const auto& [path, value] : varied_parameters(record, winner)) {
+    append_item(settings, fmt::format("{}={}", path, value));
+    flags += " --set " + shell_word(fmt::format("{}={}", path, value));
+  }
+  return fmt::format("Settings of {} ({}): {}{}.", name, flags,
+                     settings.empty() ? "those of the scenario" : settings,
+                     record.all_flags.empty() ? "" : ", and then your --set flags");
+}
+
 }  // namespace
 
 std::vector<std::string> settings_sentences(const ComparisonRecord& record) {
@@ -34,20 +49,10 @@ std::vector<std::string> settings_sentences(const ComparisonRecord& record) {
   if (record.candidate_settings.empty()) return out;
   std::set<std::string> described;
   for (const Recommendation& condition : record.recommendations.conditions) {
-    const RankedCandidate* const best = condition.best();
-    if (best == nullptr || !described.insert(best->name).second) continue;
-    const std::string& name = record.strategies[best->strategy];
-    std::string flags = "--set " + shell_word("candidate=" + name);
-    std::string settings;
-    for (const auto& [path, value] : record.candidate_settings[best->strategy])
-      append_item(settings, fmt::format("{}={}", path, value));
-    for (const auto& [path, value] : varied_parameters(record, *best)) {
-      append_item(settings, fmt::format("{}={}", path, value));
-      flags += " --set " + shell_word(fmt::format("{}={}", path, value));
+    for (const RankedCandidate& each : condition.candidates) {
+      if (each.rank <= CandidateRank::tied && described.insert(each.name).second)
+        out.push_back(settings_of(record, each));
     }
-    out.push_back(fmt::format("Settings of {} ({}): {}{}.", name, flags,
-                              settings.empty() ? "those of the scenario" : settings,
-                              record.all_flags.empty() ? "" : ", and then your --set flags"));
   }
   return out;
 }

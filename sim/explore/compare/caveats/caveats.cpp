@@ -38,9 +38,11 @@ HazardResult result_of(const Hazard& hazard, const ComparedRun& run, std::uint64
                    .detail = reports::lasting_harm(run),
                    .seed = seed,
                    .period = run.late_period};
-  if (!out.detail.empty()) {
+  // A vacuous run, such as one that has lost its majority, says nothing about the repair.
+  const bool is_vacuous = run.verdict == Verdict::vacuous;
+  if (!out.detail.empty() && !is_vacuous) {
     out.outcome = Outcome::harmed;
-  } else if (run.end != RunEnd::whole) {
+  } else if (run.end != RunEnd::whole || is_vacuous) {
     out.detail = run.says;
   } else {
     const auto lag = std::ranges::find(run.lags, kBeforePassLabel, &StepLag::label);

@@ -25,14 +25,16 @@ const std::vector<Hazard>& hazards() {
   - { label: cut, after: 2s, isolate: {victim}, for: 5s }
   - { label: missed, background: true, {write}: { keys: key-1..key-50{via} } }
   - { label: dies, after: 4s, crash: {holder} })",
-       .nodes = 3},
+       .nodes = 3,
+       .goes_unnoticed = true},
       {.name = "holder-wiped",
        .title = "a wipe of {role}",
        .steps = R"(
   - { label: cut, after: 2s, isolate: {victim}, for: 5s }
   - { label: missed, background: true, {write}: { keys: key-1..key-50{via} } }
   - { label: wiped, after: 4s, restart: { target: {holder}, wipe: true } })",
-       .nodes = 3},
+       .nodes = 3,
+       .goes_unnoticed = true},
       {.name = "long-cut",
        .title = "a long cut{outlasts-hints}",
        .steps = R"(
@@ -220,6 +222,9 @@ tl::expected<Scenario, Diagnostics> with_hazard(const Scenario& scenario, const 
   for (const Entry& entry : own->entries) tree.set(entry.key, entry.value);
   std::vector<Override> overrides;
   if (hazard->outlasts_retention) overrides = hazard_scenario::short_retention(*schedule);
+  // If the cut removed the victim, the next fault would leave no majority.
+  if (hazard->goes_unnoticed && schedule->node.membership.remove_after < 10s)
+    overrides.push_back({"membership.remove-after", "10s"});
   if (hazard_scenario::do_clients_stamp(*schedule) && schedule->cluster.clients < 2)
     overrides.push_back({"cluster.clients", "2"});
   // Otherwise the other overrides would replace the description.

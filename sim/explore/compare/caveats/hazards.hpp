@@ -24,6 +24,7 @@ struct Hazard {
   std::uint64_t seeds = 1;
   std::uint32_t nodes = 2;  // It does not fit a smaller cluster.
   bool outlasts_retention = false;
+  bool goes_unnoticed = false;  // Its cut must end before the membership removes a node.
 };
 [[nodiscard]] const std::vector<Hazard>& hazards();
 
