@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "model/fields.hpp"
@@ -76,6 +77,28 @@ struct RequestExpired {
   RequestId request;
   Duration overdue{};  // by the coordinator's wall clock
   REJOIN_FIELDS(request, overdue)
+};
+
+// The ledger publishes this for each message of a repair, in the name of its sender.
+struct RepairSent {
+  // One record, one entry of a log, or one chunk of a snapshot.
+  struct Piece {
+    Key key;  // It is empty unless the piece is a record.
+    std::uint64_t digest = 0;
+  };
+  NodeId to;
+  std::uint64_t bytes = 0;
+  std::optional<PartitionId> partition{};  // It is set if the message moves data of a partition.
+  std::vector<Piece> pieces{};
+  bool begins_copy = false;
+  bool is_snapshot = false;
+  bool is_hint = false;
+  // It has the current record for each change in a part of a log, so a transfer may repeat records.
+  bool follows_changes = false;
+  // The chunks of one transfer share this number. It is 0 if the message stands alone.
+  std::uint64_t transfer = 0;
+  bool is_last = false;  // The sender has nothing more for this transfer at the moment.
+  REJOIN_FIELDS(to, bytes)
 };
 
 }  // namespace rejoin::fact

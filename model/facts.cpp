@@ -87,7 +87,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Fact>> kFactNames = {
     "ContextRequested",
     "CatchUpTargetSet",
     "PreVoteStarted",
-    "RequestExpired"};
+    "RequestExpired",
+    "RepairSent"};
 static_assert(!kFactNames.back().empty());
 
 // Whole, where a Describer shows the beginning of a text: it says whom a fault hit, and half a list

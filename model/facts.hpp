@@ -491,6 +491,7 @@ struct Asserted {
   bool holds = false;
   std::string where{};    // `main.go:12`
   std::string details{};  // JSON. In no digest: it may hold addresses and times.
+  std::string values{};   // These come from a built-in protocol, and are in no digest either.
   REJOIN_FIELDS(kind, message, must_be_hit, is_hit, holds)
 };
 
@@ -516,7 +517,8 @@ using Fact = std::variant<
     fact::RecordRemoved, fact::Asserted, fact::InSyncChanged, fact::StateReached, fact::LeaseHeld,
     fact::HintsRecovered, fact::FullCopyBegun, fact::PassScheduled, fact::DiskHarmed,
     fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed, fact::Waiting,
-    fact::ContextRequested, fact::CatchUpTargetSet, fact::PreVoteStarted, fact::RequestExpired>;
+    fact::ContextRequested, fact::CatchUpTargetSet, fact::PreVoteStarted, fact::RequestExpired,
+    fact::RepairSent>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>
@@ -549,7 +551,7 @@ inline constexpr FactSet kAuditFacts =
     fact_set<fact::StateReached, fact::LeaseHeld, fact::HintsRecovered, fact::PassScheduled,
              fact::DiskHarmed, fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed,
              fact::Waiting, fact::ContextRequested, fact::CatchUpTargetSet, fact::PreVoteStarted,
-             fact::RequestExpired>();
+             fact::RequestExpired, fact::RepairSent>();
 
 // Who published: a node, or a client (then `node` is none).
 struct FactSource {

@@ -6,6 +6,8 @@ namespace rejoin {
 
 const std::vector<MutantSpec>& mutants() {
   static const std::vector<MutantSpec> all = {
+      {"client-backoff-stays", "a success does not reset a client's backoff", "returns-to-normal",
+       "scenarios/nemesis/client-backoff.yaml"},
       {"client-drops-reply", "a client ignores every reply about key-5", "majority-serves",
        "scenarios/nemesis/groups-dead-successor.yaml"},
       {"cluster-apply-twice", "a retried request is applied twice", "applied-exactly-once",
@@ -19,6 +21,9 @@ const std::vector<MutantSpec>& mutants() {
       {"cluster-rebalance-lost",
        "a new leader does not finish the rebalancing that its predecessor left undone",
        "no-under-replicated-partitions", "scenarios/nemesis/rebalances.yaml"},
+      {"delta-copy-not-saved",
+       "a replica does not save its position after a full copy, so each pass copies again",
+       "repair-is-bounded", "scenarios/nemesis/delta-copies.yaml"},
       {"delta-gap-ignored",
        "a source sends the rest of its backlog to a replica whose position it no longer reaches",
        "replicas-converge", "scenarios/nemesis/delta-gaps.yaml"},
@@ -34,6 +39,9 @@ const std::vector<MutantSpec>& mutants() {
        "the primary tells a follower where its epoch ended, but not that it has never had that "
        "epoch",
        "replicas-converge", "scenarios/nemesis/primary-epochs.yaml"},
+      {"primary-buffer-ignored",
+       "the log is cut although `buffer` should keep it for a follower that takes a full copy",
+       "repair-is-bounded", "scenarios/nemesis/primary-copies.yaml"},
       {"primary-join-by-watermark",
        "a follower joins the in-sync set by reaching a new primary's watermark, which may be too "
        "low",
@@ -136,6 +144,8 @@ const std::vector<MutantSpec>& mutants() {
        "merge-never-regresses", "scenarios/nemesis/sync-hooks.yaml"},
       {"sync-blind-merge", "a repair overwrites newer data", "merge-never-regresses",
        "scenarios/nemesis/t0-t5-bounded.yaml"},
+      {"sync-equal-keys-fetched", "all keys of a Merkle leaf that differs are fetched",
+       "repair-is-bounded", "scenarios/nemesis/sync-leaves.yaml"},
       {"sync-hint-not-durable", "a hint counts as a copy of the write before it is durable",
        "acknowledged-writes-survive", "scenarios/nemesis/sync-hints.yaml"},
       {"sync-no-tombstones", "comparisons between replicas ignore tombstones", "no-resurrection",
@@ -146,6 +156,9 @@ const std::vector<MutantSpec>& mutants() {
       {"sync-repair-not-awaited",
        "a blocking read repair does not wait for the replicas that it repairs", "monotonic-reads",
        "scenarios/nemesis/sync-reads.yaml"},
+      {"sync-repair-skips-deletes",
+       "read repair writes no tombstone, but counts the replica as repaired", "monotonic-reads",
+       "scenarios/nemesis/sync-read-deletes.yaml"},
       {"sync-stale-tree", "writes do not update the Merkle tree", "replicas-converge",
        "scenarios/nemesis/sync-trees.yaml"},
       {"sync-tombstone-early",

@@ -204,6 +204,7 @@ tl::expected<ParamValue, std::string> parse_scalar(const ParamSpec& spec, const 
     case ParamType::flag:
       return parse_flag(text).map(as_value);
     case ParamType::integer:
+      if (text == "any" && spec.fallback == text) return ParamValue(kAnyNumber);
       return parse_integer(text).map(as_value);
     case ParamType::duration:
       return parse_duration(text).map(as_value);

@@ -66,6 +66,9 @@ struct ParamSpec {
 // A duration that files write as `never`, where a field allows that.
 inline constexpr Duration kNoLimit = Duration::max();
 
+// The value of `any`, which an integer parameter accepts if that is its default.
+inline constexpr std::int64_t kAnyNumber = INT64_MAX;
+
 // Bytes, as a file size.
 struct Size {
   std::uint64_t bytes = 0;

@@ -120,6 +120,7 @@ struct Operate {
   ClientId client;  // none: `clients` take turns
   // A write pads its values to this size. With 0, they are as long as the preloaded ones.
   std::uint64_t value_bytes = 0;
+  bool may_miss = false;  // The step is skipped if `via` is out of reach for good.
 };
 // Operations drawn one by one, each by (seed, label of the step, client, number): so that leaving
 // one out moves no other. A client has one open at a time.
@@ -284,6 +285,7 @@ struct ClusterOptions {
   // `cluster.replication` of an external system. With 0, every node has every key.
   std::uint32_t copies = 0;
   bool hides_spares = false;  // see roles.hpp
+  Duration uptime{};          // The cluster runs for this long before the timeline starts.
 };
 
 struct Schedule {

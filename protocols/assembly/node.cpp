@@ -202,7 +202,8 @@ struct Node::Impl {
     // Other components also reject messages that were meant for an earlier process.
     if (bus.is_audited() && frame->kind.channel() == Channel::sync) {
       for (const auto& [node, member] : cluster.state().members)
-        bus.audit(member.address != from, "replicas accept each other's messages");
+        bus.audit(member.address != from, "replicas accept each other's messages",
+                  AUDIT_VALUES(from, std::string(spec->name)));
     }
     bus.publish(fact::MessageRejected{std::string(spec->name) + " from " + to_name(from)});
   }

@@ -20,6 +20,10 @@ struct DecisionAudit {
       in.change != nullptr && !is_promotion ? in.change->in_sync : before.in_sync;
   bool has_eligible = settings.eligible && settings.acks == Acks::in_sync;
 
+  void expect(bool holds, const char* claim) const {
+    bus.audit(holds, claim, AUDIT_VALUES(before, next));
+  }
+
   static bool has(const Holders& holders, NodeId node) {
     return find_holder(holders, node) != nullptr;
   }
@@ -44,23 +48,23 @@ struct DecisionAudit {
   }
 
   void check_sets() const {
-    bus.audit(next.eligible.empty() || next.in_sync.size() < settings.min_in_sync,
-              "replicas are eligible only while the watermark stands still");
+    expect(next.eligible.empty() || next.in_sync.size() < settings.min_in_sync,
+           "replicas are eligible only while the watermark stands still");
     for (const Holder& each : next.eligible)
-      bus.audit(is_complete(each.node), "a replica that may have lost data is not eligible");
+      expect(is_complete(each.node), "a replica that may have lost data is not eligible");
     for (const Holder& each : next.in_sync) {
       if (each.node == next.last || (next.in_sync.size() == 1 && !has_eligible)) continue;
-      bus.audit(is_intact(find_holder(named, each.node)),
-                "a replica that may have lost data is not in sync");
-      bus.audit(
+      expect(is_intact(find_holder(named, each.node)),
+             "a replica that may have lost data is not in sync");
+      expect(
           in.live.contains(each.node) || settings.acks == Acks::majority || settings.goes_by_size(),
           "a replica that is down leaves the in-sync set");
     }
     if (next.epoch == before.epoch || is_intact(find_holder(named, next.last))) {
       for (const Holder& each : named) {
-        bus.audit(has(next.in_sync, each.node) || !is_intact(&each) ||
-                      (!in.live.contains(each.node) && settings.acks != Acks::majority),
-                  "a healthy replica stays in the in-sync set");
+        expect(has(next.in_sync, each.node) || !is_intact(&each) ||
+                   (!in.live.contains(each.node) && settings.acks != Acks::majority),
+               "a healthy replica stays in the in-sync set");
       }
     }
     if (!has_eligible || settings.unclean || is_promotion || settings.failover == Failover::none ||
@@ -68,22 +72,22 @@ struct DecisionAudit {
       return;
     // KIP-966: the watermark stands still now, so these replicas stay complete.
     for (const Holder& each : before.in_sync) {
-      bus.audit(!is_intact(&each) || has(next.in_sync, each.node) || has(next.eligible, each.node),
-                "a replica stays eligible if too few remain in sync");
+      expect(!is_intact(&each) || has(next.in_sync, each.node) || has(next.eligible, each.node),
+             "a replica stays eligible if too few remain in sync");
     }
   }
 
   void check_primary() const {
-    bus.audit(next.primary == before.primary || next.epoch > before.epoch,
-              "another process leads only in a new epoch");
+    expect(next.primary == before.primary || next.epoch > before.epoch,
+           "another process leads only in a new epoch");
     const NodeId primary = next.primary.node;
-    bus.audit(primary.is_none() || is_running(next.primary), "the primary is a live process");
+    expect(primary.is_none() || is_running(next.primary), "the primary is a live process");
     if (in.change != nullptr && !in.change->successor.is_none()) return;
     if (is_running(before.primary))
-      return bus.audit(next.epoch == before.epoch, "a live primary keeps its epoch");
+      return expect(next.epoch == before.epoch, "a live primary keeps its epoch");
     if (settings.failover == Failover::none)
-      return bus.audit(primary.is_none() || primary == before.last,
-                       "`failover: none` waits for the last primary");
+      return expect(primary.is_none() || primary == before.last,
+                    "`failover: none` waits for the last primary");
     if (settings.resume && !primary.is_none() && primary == before.primary.node) return;
     const auto can_lead = [this](NodeId owner) {
       return in.live.contains(owner) && is_complete(owner);
@@ -92,7 +96,7 @@ struct DecisionAudit {
       const auto is_candidate = [&](NodeId owner) {
         return can_lead(owner) && has(next.in_sync.empty() ? next.eligible : next.in_sync, owner);
       };
-      return bus.audit(
+      return expect(
           settings.failover != Failover::in_sync || std::ranges::none_of(in.owners, is_candidate),
           "a live owner that has all committed entries takes over");
     }
@@ -101,7 +105,7 @@ struct DecisionAudit {
     const auto is_left = [this](const Holder& each) { return is_complete(each.node); };
     const bool is_any_left = has_eligible && (std::ranges::any_of(before.in_sync, is_left) ||
                                               std::ranges::any_of(before.eligible, is_left));
-    bus.audit(
+    expect(
         std::ranges::none_of(in.owners, can_lead) &&
             (settings.unclean || (!is_any_left && (primary == before.last || has(named, primary)))),
         "an election is unclean only as a last resort");
@@ -118,13 +122,12 @@ struct DecisionAudit {
     std::size_t cast = 0;
     for (const Holder& each : next.in_sync) {
       cast += ballot_of(each.node) ? 1U : 0U;
-      bus.audit(ballot_of(each.node) <= ballot_of(winner) || contains(in.leaving, each.node) ||
-                    !contains(in.owners, each.node),
-                "the longest log wins an election");
+      expect(ballot_of(each.node) <= ballot_of(winner) || contains(in.leaving, each.node) ||
+                 !contains(in.owners, each.node),
+             "the longest log wins an election");
     }
-    bus.audit(
-        ballot_of(winner) && (settings.acks != Acks::majority || 2 * cast > next.in_sync.size()),
-        "an election counts enough ballots of its own epoch");
+    expect(ballot_of(winner) && (settings.acks != Acks::majority || 2 * cast > next.in_sync.size()),
+           "an election counts enough ballots of its own epoch");
   }
 };
 
@@ -133,7 +136,8 @@ struct DecisionAudit {
 void audit_decision(NodeBus& bus, const Versioned& before, const Situation& in,
                     const Leadership& next) {
   bus.audit(in.change == nullptr || in.change->version == before.version,
-            "a change applies only to the version that it names");
+            "a change applies only to the version that it names",
+            AUDIT_VALUES(*in.change, before.version));
   if (before.state.epoch.is_none()) return;
   const DecisionAudit decision{bus, before.state, in, next};
   decision.check_sets();

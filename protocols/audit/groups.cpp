@@ -15,15 +15,18 @@ void Requests::audit(NodeBus& bus, const std::set<PartitionId>& reviewed) const 
     if (core == nullptr || !core->leader()) continue;
     if (core->role() != raft::Role::leader) {
       bus.audit(pending.forwarded.first == core->term(),
-                "a waiting request is sent on once another leader is known");
+                "a waiting request is sent on once another leader is known",
+                AUDIT_VALUES(pending.partition, pending.forwarded.first, core->term()));
     } else if (pending.submitted == core->term()) {
       bus.audit(pending.stamp.is_none() ? core->commit() < core->log().last_index() ||
                                               pending.command.action != Action::read
                                         : pending.stamp > core->confirmed(),
-                "a read is answered once the leader is confirmed");
+                "a read is answered once the leader is confirmed",
+                AUDIT_VALUES(pending.partition, pending.stamp, core->confirmed(), core->commit()));
     } else {
       bus.audit(reviewed.contains(pending.partition) || core->is_transferring(),
-                "a leader proposes a request as soon as it can");
+                "a leader proposes a request as soon as it can",
+                AUDIT_VALUES(pending.partition, pending.submitted, core->term()));
     }
   }
 }

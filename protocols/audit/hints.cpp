@@ -15,7 +15,8 @@ void NodeAudit::note_sent_write(Address to, const Frame& frame) {
     const auto known = deliveries_.find(hint->seq);
     if (known == deliveries_.end()) return;
     known->second.life = hint->life;
-    node_.bus.audit(!known->second.is_acknowledged, "an acknowledged hint is not sent again");
+    node_.bus.audit(!known->second.is_acknowledged, "an acknowledged hint is not sent again",
+                    AUDIT_VALUES(hint->target, hint->record.key, hint->seq));
   }
 }
 
@@ -53,13 +54,16 @@ void NodeAudit::on_fact(const Fact& fact) {
 void NodeAudit::on_hint_ended(std::uint64_t seq, bool is_delivered) {
   const auto known = deliveries_.extract(seq);
   node_.bus.audit(!is_delivered || known.empty() || known.mapped().is_acknowledged,
-                  "a hint counts as delivered only when its owner has acknowledged it");
+                  "a hint counts as delivered only when its owner has acknowledged it",
+                  AUDIT_VALUES(seq, known.mapped().owner));
 }
 
 void NodeAudit::check_missed_writes(const ArmedTimers& timers) {
   hinted_.clear();
-  node_.bus.audit(unconfirmed_.empty() || timers.fires_by(coordinator_detail::kMissedTimer),
-                  "a write that an owner has not confirmed becomes a hint");
+  node_.bus.audit(
+      unconfirmed_.empty() || timers.fires_by(coordinator_detail::kMissedTimer),
+      "a write that an owner has not confirmed becomes a hint",
+      AUDIT_VALUES(unconfirmed_.begin()->first.first, unconfirmed_.begin()->first.second));
 }
 
 bool NodeAudit::owns(NodeId node, const Key& key) const {

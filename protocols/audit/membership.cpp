@@ -11,15 +11,18 @@ void Membership::audit_state(const ArmedTimers& timers) const {
   if (protocol_ != nullptr) protocol_->audit_state(timers);
   const MonotonicTime now = env_.now();
   bus_.audit(checking_.empty() || timers.fires_by(kCheckTimer, now + options_.timeout),
-             "a health check has a timeout");
+             "a health check has a timeout",
+             AUDIT_VALUES(checking_.size(), timers.deadline(kCheckTimer)));
   if (standing_ != Standing::member) return;
   bus_.audit(detector_.make == nullptr || !checks() ||
                  timers.fires_by(kCycleTimer, now + options_.interval),
-             "health checks run in each interval");
-  for (const auto& [node, verdict] : down_since_) {
-    const Member* const member = cluster_.state().find(node);
-    bus_.audit(member != nullptr && member->incarnation == verdict.incarnation,
-               "a verdict ends with the incarnation that it is about");
+             "health checks run in each interval",
+             AUDIT_VALUES(options_.interval, timers.deadline(kCycleTimer)));
+  for (const auto& down : down_since_) {
+    const Member* const member = cluster_.state().find(down.first);
+    bus_.audit(member != nullptr && member->incarnation == down.second.incarnation,
+               "a verdict ends with the incarnation that it is about",
+               AUDIT_VALUES(down.first, down.second.incarnation));
   }
 }
 

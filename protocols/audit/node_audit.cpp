@@ -4,8 +4,8 @@ namespace rejoin {
 
 namespace {
 
-std::pair<Channel, TimerId> split_timer(TimerId timer) {
-  return {static_cast<Channel>(timer.value >> kChannelShift),
+std::pair<std::size_t, TimerId> split_timer(TimerId timer) {
+  return {static_cast<std::size_t>(timer.value >> kChannelShift),
           TimerId(timer.value & ((1ULL << kChannelShift) - 1))};
 }
 
@@ -17,12 +17,12 @@ bool is_about_records(MessageKind kind) {
 
 void NodeAudit::on_armed(TimerId timer, MonotonicTime deadline) {
   const auto [channel, own] = split_timer(timer);
-  timers_[channel].arm(own, deadline);
+  timers_.at(channel).arm(own, deadline);
 }
 
 void NodeAudit::on_disarmed(TimerId timer) {
   const auto [channel, own] = split_timer(timer);
-  timers_[channel].disarm(own);
+  timers_.at(channel).disarm(own);
 }
 
 void NodeAudit::on_sent(Address to, MessageKind kind, ByteView frame) {
@@ -41,7 +41,7 @@ void NodeAudit::on_receiving(Address from, const Frame& frame) {
 
 void NodeAudit::check(const Component& component) {
   if (has_halted_) return;
-  const ArmedTimers& timers = timers_[component.channel()];
+  const ArmedTimers& timers = timers_.at(static_cast<std::size_t>(component.channel()));
   component.audit_state(timers);
   if (component.channel() == Channel::coordinator) check_missed_writes(timers);
 }

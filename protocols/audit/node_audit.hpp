@@ -5,6 +5,7 @@
 // owner has missed until that owner has it.
 #pragma once
 
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -70,7 +71,7 @@ class NodeAudit {
   [[nodiscard]] const PartitionMap& map() const { return *node_.cluster.state().map; }
 
   Parts node_;
-  std::map<Channel, ArmedTimers> timers_;
+  std::array<ArmedTimers, 16> timers_;  // by Channel
   bool has_halted_ = false;
 
   Address asker_;               // of the message that is being handled

@@ -37,6 +37,10 @@ class LeaderAudit {
     MonotonicTime copy_asked{};
   };
 
+  void expect(bool holds, const char* claim) const {
+    bus_.audit(holds, claim, [this](Describer& out) { describe(out); });
+  }
+  void describe(Describer& out) const;
   void check_requests(const Output& out);
   void check_change(const Change& change);
   [[nodiscard]] bool is_held(const Holders& holders, Offset offset) const;

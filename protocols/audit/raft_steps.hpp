@@ -6,8 +6,10 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <variant>
+#include <vector>
 
 #include "protocols/node/component.hpp"
 #include "protocols/raft/core.hpp"
@@ -44,6 +46,22 @@ class StepAudit {
     bool has_leader = false;
     bool is_quiescent = false;
   };
+  // The part of a leader's Progress that the rules compare with the next step.
+  struct Follower {
+    Incarnation incarnation{};
+    bool is_voter = false;
+    Progress::Mode mode{};
+    LogIndex match{};
+    LogIndex next{};
+    std::uint32_t resends = 0;
+    Duration pause{};
+    MonotonicTime retry_at{};
+    std::vector<Progress::InFlight> in_flight{};
+    // These three are current only in the mode `snapshot`.
+    std::shared_ptr<const Bytes> snapshot{};
+    LogIndex snapshot_index{};
+    std::uint64_t offset = 0;
+  };
   // The audit's own record of a follower in this term.
   struct Answers {
     MonotonicTime heard{};
@@ -66,6 +84,11 @@ class StepAudit {
   }
   [[nodiscard]] bool is_dynamic() const { return core_.liveness_ != nullptr; }
   void remember();
+  void remember_followers();
+  void expect(bool holds, const char* claim) const {
+    bus_.audit(holds, claim, [this](Describer& out) { describe(out); });
+  }
+  void describe(Describer& out) const;
 
   void check_persistence();
   void check_term();
@@ -79,8 +102,8 @@ class StepAudit {
   void check_leader();
   void check_step_down();
   void check_window(const Progress& peer);
-  void check_progress(const Progress& before, const Progress& peer, bool has_answered);
-  void check_resend(const Progress& before, const Progress& peer, const HeartbeatResponse& answer);
+  void check_progress(const Follower& before, const Progress& peer, bool has_answered);
+  void check_resend(const Follower& before, const Progress& peer, const HeartbeatResponse& answer);
   void check_batch(const AppendEntries& append);
   void check_beat();
   void check_commit();
@@ -96,14 +119,14 @@ class StepAudit {
 
   std::optional<Message> input_;
   State was_;
-  NodeMap<Progress> peers_;  // before the step
+  NodeMap<Follower> peers_;  // before the step
 
   PersistSeq hard_state_;
   std::map<LogIndex, PersistSeq> unsynced_;
   MonotonicTime leader_heard_{};
   MonotonicTime lease_promised_{};
   std::map<NodeId, bool> pre_votes_;
-  std::map<NodeId, Answers> answers_;
+  NodeMap<Answers> answers_;
   Term handed_over_;
   // The last read of each client: when it reached the leader, and the index that a follower got.
   std::map<ClientId, std::pair<std::uint64_t, Stamp>> read_arrivals_;

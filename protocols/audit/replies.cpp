@@ -9,6 +9,18 @@
 
 namespace rejoin {
 
+namespace reply_audit {
+
+// A Describer would quote a string, and cut it short.
+struct Verbatim {
+  std::string text;
+};
+std::string to_name(const Verbatim& verbatim) {
+  return verbatim.text;
+}
+
+}  // namespace reply_audit
+
 class NodeAudit::Replies {
  public:
   Replies(const NodeAudit& audit, const Frame& request, const Frame& reply)
@@ -32,6 +44,16 @@ class NodeAudit::Replies {
   }
 
  private:
+  void expect(bool holds, const char* claim) const {
+    node_.bus.audit(holds, claim, [this](Describer& out) {
+      out("epoch", map_.epoch)("durable", store_.durable_sequence());
+      for (const Frame* const frame : {&request_, &reply_}) {
+        const MessageSpec& spec = *find_message_spec(frame->kind);
+        out(spec.name, reply_audit::Verbatim{spec.describe(frame->body).value_or("")});
+      }
+    });
+  }
+
   template <class Request, class Reply>
   void match() {
     if (request_.kind != Request::kind) return;
@@ -45,8 +67,8 @@ class NodeAudit::Replies {
   }
 
   void expect_durable(const Key& key) {
-    node_.bus.audit(store_.sequence_of(partition(key), key) <= store_.durable_sequence(),
-                    "a replica shows or acknowledges only durable records");
+    expect(store_.sequence_of(partition(key), key) <= store_.durable_sequence(),
+           "a replica shows or acknowledges only durable records");
   }
 
   void expect_held(const Record& record) {
@@ -55,8 +77,8 @@ class NodeAudit::Replies {
         store_.options().versions == VersionScheme::none)
       return;
     const std::optional<Record> held = store_.get(partition(record.key), record.key);
-    node_.bus.audit(held && !merge(store_.rules(), &*held, record).changed,
-                    "a replica acknowledges only records that it has merged");
+    expect(held && !merge(store_.rules(), &*held, record).changed,
+           "a replica acknowledges only records that it has merged");
   }
 
   void expect_chunk(const std::vector<Record>& records, std::uint64_t chunk_bytes) {
@@ -68,37 +90,34 @@ class NodeAudit::Replies {
       bytes += size;
       largest = std::max(largest, size);
     }
-    node_.bus.audit(bytes - largest <= chunk_bytes,
-                    "a reply exceeds `fetch.chunk` by one record at most");
+    expect(bytes - largest <= chunk_bytes, "a reply exceeds `fetch.chunk` by one record at most");
   }
 
   void expect_source(PartitionId asked, Epoch epoch) {
     const Move* const move = map_.move_of(asked);
     const bool is_copying = move != nullptr && !move->is_switched;
-    node_.bus.audit(map_.epoch >= epoch &&
-                        (!is_copying || node_.gate.durable_epoch() >= map_.changed_at(asked)),
-                    "a source has the map of the asker, and has recorded a move durably");
+    expect(map_.epoch >= epoch &&
+               (!is_copying || node_.gate.durable_epoch() >= map_.changed_at(asked)),
+           "a source has the map of the asker, and has recorded a move durably");
   }
 
   void compare(const ReplicaWrite& write, const ReplicaWriteReply& reply) {
     if (reply.accepted) return expect_held(write.record);
-    node_.bus.audit(
-        write.epoch < map_.epoch || !map_.takes_writes(node_.self, partition(write.record.key)),
-        "an owner accepts a write that follows its own map");
+    expect(write.epoch < map_.epoch || !map_.takes_writes(node_.self, partition(write.record.key)),
+           "an owner accepts a write that follows its own map");
   }
 
   void compare(const ReplicaRead& read, const ReplicaReadReply& reply) {
     if (!reply.accepted) return;
     const PartitionId asked = partition(read.key);
-    node_.bus.audit(node_.gate.is_open(asked) && read.epoch >= map_.changed_at(asked) &&
-                        (map_.epoch < read.epoch || map_.owns(node_.self, asked)),
-                    "a replica answers a read only as an unfenced owner in a current map");
+    expect(node_.gate.is_open(asked) && read.epoch >= map_.changed_at(asked) &&
+               (map_.epoch < read.epoch || map_.owns(node_.self, asked)),
+           "a replica answers a read only as an unfenced owner in a current map");
     expect_durable(read.key);
     const std::optional<Record> held = store_.get(asked, read.key);
-    node_.bus.audit(held && read.wants_digest
-                        ? !reply.record && reply.digest == reconcile::digest_of(*held)
-                        : reply.record == held,
-                    "a replica answers a read with its record, or with its digest if asked");
+    expect(held && read.wants_digest ? !reply.record && reply.digest == reconcile::digest_of(*held)
+                                     : reply.record == held,
+           "a replica answers a read with its record, or with its digest if asked");
   }
 
   void compare(const ReplicaRepair& repair, const ReplicaRepairReply& reply) {
@@ -128,8 +147,7 @@ class NodeAudit::Replies {
       const std::optional<Record> held = store_.get(pull.head.partition, pull.keys[i]);
       if (held && !sync_detail::is_known(pull.known, *held)) wanted.push_back(*held);
     }
-    node_.bus.audit(reply.records == wanted,
-                    "a source sends exactly the records that the asker lacks");
+    expect(reply.records == wanted, "a source sends exactly the records that the asker lacks");
   }
 
   void compare(const sync_detail::FetchRequest& fetch, const sync_detail::FetchReply& reply) {
@@ -142,8 +160,7 @@ class NodeAudit::Replies {
       if (!sync_detail::is_known(fetch.known, held)) wanted.push_back(held);
       return true;
     });
-    node_.bus.audit(reply.records == wanted,
-                    "a source sends exactly the records that the asker lacks");
+    expect(reply.records == wanted, "a source sends exactly the records that the asker lacks");
   }
 
   void compare(const sync_detail::DeltaRequest& request, const sync_detail::DeltaReply& reply) {
@@ -157,8 +174,8 @@ class NodeAudit::Replies {
       const std::uint64_t changed = store_.sequence_of(asked, held.key);
       const bool is_sent = std::ranges::binary_search(reply.records, held.key, {}, &Record::key) ||
                            std::ranges::binary_search(reply.items.keys, held.key);
-      node_.bus.audit(changed > reply.reached.offset || is_sent == (changed > request.since.offset),
-                      "a delta has exactly the keys that changed between its two positions");
+      expect(changed > reply.reached.offset || is_sent == (changed > request.since.offset),
+             "a delta has exactly the keys that changed between its two positions");
       return true;
     });
   }

@@ -26,34 +26,40 @@ void View::audit_rumor(const Rumor& rumor, const Belief& before) const {
   if (!is_news) {
     const bool confirms = rumor.health == suspect && rumor.version == before.version &&
                           after.accusers > before.accusers;
-    return host_.audit(confirms ? after.since == before.since : after == before,
-                       "an outdated rumor changes nothing, and is not passed on");
+    return host_.expect(confirms ? after.since == before.since : after == before,
+                        "an outdated rumor changes nothing, and is not passed on",
+                        AUDIT_VALUES(rumor, before, after));
   }
   if (rumor.member.node == host_.self)
-    return host_.audit(after.version > rumor.version && after.times_sent == 0,
-                       "a member refutes a rumor with a higher version");
+    return host_.expect(after.version > rumor.version && after.times_sent == 0,
+                        "a member refutes a rumor with a higher version",
+                        AUDIT_VALUES(rumor, after));
   const bool stays_down = before.health == down && rumor.health != alive;
-  host_.audit(after.version == rumor.version &&
-                  (stays_down ? after.health == down
-                              : after.health == rumor.health && after.times_sent == 0 &&
-                                    after.since == host_.env.now()),
-              "a newer rumor is adopted and passed on");
+  host_.expect(after.version == rumor.version &&
+                   (stays_down ? after.health == down
+                               : after.health == rumor.health && after.times_sent == 0 &&
+                                     after.since == host_.env.now()),
+               "a newer rumor is adopted and passed on", AUDIT_VALUES(rumor, before, after));
 }
 
 void View::audit() const {
   for (const auto& [node, entry] : entries_) {
-    host_.audit(is_member(host_.cluster, entry.rumor.member),
-                "a view holds rumors only about members");
-    if (entry.rumor.health != fact::Health::suspect) continue;
-    host_.audit(
-        std::set(entry.accusers.begin(), entry.accusers.end()).size() == entry.accusers.size(),
-        "each member confirms a suspicion once");
+    const Rumor& rumor = entry.rumor;
+    const auto& accusers = entry.accusers;
+    host_.expect(is_member(host_.cluster, rumor.member), "a view holds rumors only about members",
+                 AUDIT_VALUES(rumor));
+    if (rumor.health != fact::Health::suspect) continue;
+    host_.expect(std::set(accusers.begin(), accusers.end()).size() == accusers.size(),
+                 "each member confirms a suspicion once", AUDIT_VALUES(rumor, accusers));
     // The timeout is computed in thousandths.
-    host_.audit(expiry_of(entry) - entry.since + 1us >= options_.interval * options_.suspicion_mult,
-                "a suspicion lasts at least `suspicion-mult` intervals");
+    const Duration lasts = expiry_of(entry) - entry.since;
+    host_.expect(lasts + 1us >= options_.interval * options_.suspicion_mult,
+                 "a suspicion lasts at least `suspicion-mult` intervals",
+                 AUDIT_VALUES(rumor, lasts, options_.interval));
   }
-  host_.audit(queue_.size() <= entries_.size(),
-              "only the latest rumor about a member is passed on");
+  host_.expect(queue_.size() <= entries_.size(),
+               "only the latest rumor about a member is passed on",
+               AUDIT_VALUES(queue_.size(), entries_.size()));
 }
 
 }  // namespace rejoin::membership::swim

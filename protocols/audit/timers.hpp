@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -13,7 +14,11 @@ namespace rejoin {
 class ArmedTimers {
  public:
   void arm(TimerId timer, MonotonicTime deadline) {
-    disarm(timer);
+    for (auto& [armed, due] : armed_) {
+      if (armed != timer) continue;
+      due = deadline;
+      return;
+    }
     armed_.emplace_back(timer, deadline);
   }
   void disarm(TimerId timer) {
@@ -22,6 +27,10 @@ class ArmedTimers {
   [[nodiscard]] bool fires_by(TimerId timer, MonotonicTime latest = kForever) const {
     return std::ranges::any_of(
         armed_, [&](const auto& each) { return each.first == timer && each.second <= latest; });
+  }
+  [[nodiscard]] std::optional<MonotonicTime> deadline(TimerId timer) const {
+    const auto found = std::ranges::find(armed_, timer, &std::pair<TimerId, MonotonicTime>::first);
+    return found == armed_.end() ? std::nullopt : std::optional(found->second);
   }
 
  private:

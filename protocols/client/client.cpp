@@ -348,7 +348,7 @@ bool Client::Impl::on_reply(Address /*from*/, const ClientReply& reply) {
     case ResultKind::value:
     case ResultKind::not_found:
       if (!reads || !reply.context.well_formed()) return false;
-      failures = 0;
+      if (!MUTANT("client-backoff-stays")) failures = 0;
       take_read(reply);
       if (open->reads_first) {
         make_change();
@@ -409,7 +409,7 @@ bool Client::Impl::on_overloaded(Address /*from*/, const Overloaded& rejection) 
 }
 
 void Client::Impl::finish(ResultKind result) {
-  if (result != ResultKind::unavailable) failures = 0;
+  if (result != ResultKind::unavailable && !MUTANT("client-backoff-stays")) failures = 0;
   timeouts = 0;
   open->operation.result = result;
   open->operation.returned = env.now();

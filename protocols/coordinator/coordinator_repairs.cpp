@@ -113,6 +113,10 @@ void Coordinator::Impl::mend(RepairedRead& read, NodeId node) {
   if (coordination.read_repair->local && node != self) return;
   const Member* const member = cluster.state().find(node);
   if (member == nullptr) return;
+  if (MUTANT("sync-repair-skips-deletes") && is_deleted(*read.merged)) {
+    read.held.push_back(node);
+    return tell_if_held(read);
+  }
   read.mending.push_back(node);
   const ReplicaRepair repair{.id = read.id,
                              .attempt = read.attempt,

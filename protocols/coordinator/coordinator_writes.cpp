@@ -145,7 +145,8 @@ void Coordinator::Impl::answer_if_held(Request& request) {
   if (is_joint && !is_held_without(request.move.from)) return give_reason(request);
   if (bus.is_audited())
     bus.audit(has_audited_quorums(request),
-              "a write has a quorum of the old owners and of the new ones");
+              "a write has a quorum of the old owners and of the new ones",
+              AUDIT_VALUES(request.message.id, request.owners, request.holders, request.move));
   answer(request, ResultKind::ok);
 }
 
@@ -196,7 +197,8 @@ Version Coordinator::Impl::next_version(const ClientRequest& request) {
     }
     if (bus.is_audited()) bus.publish(fact::HybridClockSet{.version = next});
     bus.audit(next > seen && next > store.newest(),
-              "a hybrid clock is ahead of all that it has seen");
+              "a hybrid clock is ahead of all that it has seen",
+              AUDIT_VALUES(next, seen, store.newest()));
   }
   last_version = next;
   last_reading = reading;

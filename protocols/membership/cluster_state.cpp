@@ -209,7 +209,8 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::SetMember
       changed.joined.push_back(wanted.node);
     }
   }
-  bus_.audit(wanted.incarnation >= highest, "the incarnation of a node only grows");
+  bus_.audit(wanted.incarnation >= highest, "the incarnation of a node only grows",
+             AUDIT_VALUES(wanted.node, wanted.incarnation, highest));
   state_.members.edit()[wanted.node] = wanted;
   state_.incarnations.edit()[wanted.node] = wanted.incarnation;
   state_.admissions.erase(wanted.node);
@@ -253,7 +254,8 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::SetMap& c
   if (count == 0 || (!current.epoch.is_none() && count != current.partition_count())) return;
   local::ClusterChanged changed;
   changed.old_map = std::exchange(state_.map, shared_map(commons(), command.map));
-  bus_.audit(state_.map->epoch == changed.old_map->epoch.next(), "map epochs count up by one");
+  bus_.audit(state_.map->epoch == changed.old_map->epoch.next(), "map epochs count up by one",
+             AUDIT_VALUES(changed.old_map->epoch, state_.map->epoch));
   publish_map(leading);
   took_effect(index, RequestId{}, std::move(changed));
 }

@@ -57,6 +57,13 @@ struct DetectorHost {
   // An assertion that `limits.audit` checks, as in protocols/node/component.hpp.
   std::function<void(bool holds, const char* claim)> audit = [](bool, const char*) {};
   bool is_audited = false;
+  NodeBus* bus = nullptr;
+
+  // Like `audit`, but with AUDIT_VALUES.
+  template <class Values>
+  void expect(bool holds, const char* claim, const Values& values) const {
+    bus == nullptr ? audit(holds, claim) : bus->audit(holds, claim, values);
+  }
 };
 
 class DetectorProtocol {

@@ -94,7 +94,8 @@ class PhiAccrual final : public DetectorProtocol {
       if (node == host_.self) continue;
       Peer& peer = peer_of(member);
       if (!peer.is_down && now >= excused_until_ && is_overdue(peer)) {
-        host_.audit(!was_stalled, "a member that was stalled itself convicts nobody");
+        host_.expect(!was_stalled, "a member that was stalled itself convicts nobody",
+                     AUDIT_VALUES(now, excused_until_));
         peer.is_down = true;
         host_.report(node, fact::Health::down, peer.beat.version);
       }
@@ -196,8 +197,9 @@ class PhiAccrual final : public DetectorProtocol {
     // An outage says nothing about the usual gaps. Cassandra leaves out all above two intervals.
     const bool is_usual = is_normal_ ? !peer.is_down : gap <= 2 * host_.options.interval;
     if (is_usual && peer.beat.version != 0 && host_.env.now() >= backlog_until_) {
-      host_.audit(!peer.is_down || gap <= 2 * host_.options.interval,
-                  "an outage is no sample of the usual gaps");
+      host_.expect(!peer.is_down || gap <= 2 * host_.options.interval,
+                   "an outage is no sample of the usual gaps",
+                   AUDIT_VALUES(gap, host_.options.interval));
       peer.gaps.add(gap, window_size_);
     }
     peer.beat.version = version;

@@ -33,7 +33,8 @@ void Membership::start_protocol() {
                      .report = [this](NodeId node, fact::Health health,
                                       std::uint64_t version) { on_health(node, health, version); },
                      .audit = [this](bool holds, const char* claim) { bus_.audit(holds, claim); },
-                     .is_audited = bus_.is_audited()},
+                     .is_audited = bus_.is_audited(),
+                     .bus = &bus_},
                     with_defaults(options_.detector_params, detector_.params));
   protocol_->start();
 }

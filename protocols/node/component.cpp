@@ -49,8 +49,12 @@ void NodeBus::publish_reason(fact::Waiting::For what, RequestId request,
                         on.is_none() ? std::vector<NodeId>() : std::vector{on}});
 }
 
-void NodeBus::report_false(const char* claim) {
-  publish(fact::Asserted{.kind = "always", .message = claim, .is_hit = true, .holds = false});
+void NodeBus::report_false(const char* claim, const void* values,
+                           void (*describe)(const void* values, Describer& out)) {
+  Describer out;
+  describe(values, out);
+  publish(fact::Asserted{
+      .kind = "always", .message = claim, .is_hit = true, .holds = false, .values = out.take()});
 }
 
 }  // namespace rejoin

@@ -26,6 +26,7 @@
 #include "model/partition_map.hpp"
 #include "model/probes.hpp"
 #include "model/shared.hpp"
+#include "protocols/node/audit_values.hpp"
 #include "protocols/node/sending.hpp"
 #include "protocols/node/throttle.hpp"
 
@@ -152,17 +153,26 @@ class NodeBus {
   }
   // Unlike CHECK_THAT, a false claim is a violation of `assertions-hold` and the run goes on, so
   // the failure can be shrunk and explained. The wording of `claim` is part of its signature.
-  void audit(bool holds, const char* claim) {
+  // `values` adds the values behind a false claim to a Describer, as AUDIT_VALUES does.
+  template <class Values>
+  void audit(bool holds, const char* claim, const Values& values) {
     if (!is_audited()) return;
     ++instruments_.assertions;
-    if (!holds) [[unlikely]]
-      report_false(claim);
+    if (holds) [[likely]]
+      return;
+    report_false(claim, &values,
+                 [](const void* its, Describer& out) { (*static_cast<const Values*>(its))(out); });
+  }
+  void audit(bool holds, const char* claim) {
+    audit(holds, claim, [](Describer& /*out*/) {});
   }
 
  private:
   void publish_reason(fact::Waiting::For what, RequestId request,
                       std::optional<PartitionId> partition, NodeId on);
-  void report_false(const char* claim);
+  // A plain function keeps the code at each of the many assertions small.
+  void report_false(const char* claim, const void* values,
+                    void (*describe)(const void* values, Describer& out));
 
   std::shared_ptr<Commons> commons_;
   Instruments& instruments_ = commons_->of<Instruments>();

@@ -107,7 +107,8 @@ void Partitioning::on_leader_changed(const local::LeaderChanged& changed) {
   for (const std::vector<NodeId>& owners : cluster_.state().map->owners) {
     bus_.audit(std::ranges::none_of(owners, is_gone) || is_staged_ || scheduled_ || proposed_ ||
                    refused_for_ || !consensus_.leads(kClusterGroup),
-               "a leader replaces a map that names a removed node");
+               "a leader replaces a map that names a removed node",
+               AUDIT_VALUES(owners, cluster_.state().map->epoch));
   }
 }
 

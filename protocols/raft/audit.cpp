@@ -28,7 +28,8 @@ void Raft::audit(const Group& group) {
                                     group.applied.value,
                                     hash64(ByteView(group.machine->snapshot()))});
   }
-  bus_.audit(group.applied == core.commit(), "committed entries are applied at once");
+  bus_.audit(group.applied == core.commit(), "committed entries are applied at once",
+             AUDIT_VALUES(core.group(), group.applied, core.commit()));
   group.steps->check();
 }
 

@@ -101,7 +101,8 @@ Stamp Raft::begin_read(GroupId id) {
   const Stamp stamp = g.core->begin_read(env_.now());
   bus_.audit(g.core->has_lease() ||
                  std::cmp_greater_equal(stamp.value, env_.now().time_since_epoch().count()),
-             "a read without a lease waits for a heartbeat that is sent after it");
+             "a read without a lease waits for a heartbeat that is sent after it",
+             AUDIT_VALUES(id, stamp, env_.now()));
   if (bus_.is_audited() && stamp <= g.core->confirmed())
     bus_.publish(fact::LeaseHeld{id, g.core->term()});
   drain(id, g);
@@ -194,7 +195,8 @@ void Raft::on_liveness(NodeId node) {
     if (!group.is_dynamic() || group.machine == nullptr) continue;
     group.core->on_liveness(env_.now(), node);
     bus_.audit(!group.core->is_quiescent() || group.told.leader.node != node,
-               "a follower wakes when the node of its leader goes silent or restarts");
+               "a follower wakes when the node of its leader goes silent or restarts",
+               AUDIT_VALUES(group.core->group(), node));
     drain(id, group);
   }
 }

@@ -554,8 +554,9 @@ void Raft::arm_timer() {
 
 void Raft::audit_state(const ArmedTimers& timers) const {
   bus_.audit(!armed_ || timers.fires_by(TimerId(id_of(kNoGroup, Id::wake)), *armed_),
-             "Raft's timer is armed");
-  bus_.audit(unwritten_.empty() || !log_.idle(), "records are written as soon as the log is free");
+             "Raft's timer is armed", AUDIT_VALUES(armed_));
+  bus_.audit(unwritten_.empty() || !log_.idle(), "records are written as soon as the log is free",
+             AUDIT_VALUES(unwritten_.size()));
 }
 
 // ---- Consensus -------------------------------------------------------------------------------

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/mutant.hpp"
 
 namespace rejoin::reconcile {
 
@@ -202,6 +203,9 @@ void MerkleExchange::take_lists(const MerkleReplica& mine, const Asked& asked) {
   sort_by_key(here);
   std::vector<Item> there = asked.items;  // in order within each node
   sort_by_key(there);
+  if (MUTANT("sync-equal-keys-fetched")) {
+    for (Item& item : there) item.fingerprint.hash.high ^= 1U;
+  }
   compare(here, there, result_);
 }
 

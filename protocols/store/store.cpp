@@ -147,7 +147,8 @@ struct Store::Impl {
     } else {
       partition.records.put(record, seq);
       if (bus.is_audited())
-        bus.audit(partition.records.record_of(record.key) == record, "a write is visible at once");
+        bus.audit(partition.records.record_of(record.key) == record, "a write is visible at once",
+                  AUDIT_VALUES(record.key, record.origin, record.version));
     }
     bus.publish(fact_of(id, record, before, erased, cause, seq));
     tell(id, record.key, before ? &*before : nullptr, erased ? nullptr : &record);
@@ -205,7 +206,8 @@ struct Store::Impl {
     snapshot_due = false;
     if (MUTANT("store-one-snapshot") && std::exchange(has_taken_snapshot, true)) return;
     bus.audit(journal.log_bytes() >= options.snapshot_log_bytes,
-              "a snapshot is taken only after `store.snapshot-log`");
+              "a snapshot is taken only after `store.snapshot-log`",
+              AUDIT_VALUES(journal.log_bytes(), options.snapshot_log_bytes));
     Writer image;
     const auto add = [&image](const LogEntry& entry) {
       wal::write_frame(image, wal::FileKind::snapshot, image.size(), entry);
@@ -250,14 +252,16 @@ struct Store::Impl {
   // Invariant 1 of versions/merge.hpp.
   void audit_merge(const Record& mine, const Record& theirs, const Record& result) const {
     if (options.versions == VersionScheme::none) return;
-    bus.audit(merge(rules, &theirs, mine).record == result, "a merge is commutative");
-    bus.audit(!merge(rules, &result, theirs).changed, "a merge is idempotent");
+    bus.audit(merge(rules, &theirs, mine).record == result, "a merge is commutative",
+              AUDIT_VALUES(mine, theirs, result));
+    bus.audit(!merge(rules, &result, theirs).changed, "a merge is idempotent",
+              AUDIT_VALUES(theirs, result));
   }
 
   void audit_dot(const Record& made, const Actor& actor) {
     const std::uint64_t counter = made.causality->clock.of(actor);
     bus.audit(std::exchange(last_dots[made.key], counter) < counter,
-              "a store never uses a dot twice");
+              "a store never uses a dot twice", AUDIT_VALUES(made.key, made.origin, counter));
   }
 
   // Its invariant 3.
@@ -268,7 +272,8 @@ struct Store::Impl {
       const bool is_covered =
           write.context.covers(each.dot) || is_deleted_by_writer(each.origin, write.context);
       bus.audit(is_covered == (std::ranges::count(kept, each.origin) == 0),
-                "a write replaces exactly the siblings that its context covers");
+                "a write replaces exactly the siblings that its context covers",
+                AUDIT_VALUES(each.origin, is_covered, kept));
     }
   }
 

@@ -493,9 +493,11 @@ void RepairQueue::complete(PartitionId partition) {
     fact.pulled_from = at->second.copied;
   fact.pushed_to = std::move(at->second.pushed_to);
   context_.bus.audit(at->second.seq <= context_.store.durable_sequence(),
-                     "a repair completes only when its records are durable");
+                     "a repair completes only when its records are durable",
+                     AUDIT_VALUES(partition, at->second.seq, context_.store.durable_sequence()));
   context_.bus.audit(!claims || at->second.copied.size() >= at->second.needed,
-                     "a repair that claims to be whole has met every write quorum");
+                     "a repair that claims to be whole has met every write quorum",
+                     AUDIT_VALUES(partition, at->second.copied, at->second.needed));
   if (request.claims && at->second.is_short) {
     context_.bus.probe("repair: too few sources");
     // A former owner may hold it, whoever owns it now.

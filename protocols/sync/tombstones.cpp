@@ -142,7 +142,8 @@ void TombstoneKeeper::on_sweep_timer() {
       context_.bus.audit(tombstone.again ||
                              context_.store.options().tombstones == TombstoneRule::grace ||
                              tombstone.met.size() + 1 >= context_.replication,
-                         "a tombstone is collected only when every owner has had it");
+                         "a tombstone is collected only when every owner has had it",
+                         AUDIT_VALUES(tombstone.met.size(), context_.replication));
       ripe.emplace_back(key, tombstone.print);
     }
     for (const auto& [key, print] : ripe) collect(partition, key, print);

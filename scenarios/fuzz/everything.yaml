@@ -19,6 +19,7 @@ timeline:
   - { label: look, at: 50s, read: { keys: key-1..key-20, clients: 3 } }
   - { label: later, wait: true }
   - { label: go-on, wait: true }
+  - { label: again, wait: true }
 nemesis: { mode: bounded, from: 4s, until: 40s, preset: all }
 limits: { settle: 5m, settle-quiet: 6s, audit: true, spot-reads: true }
 check:
@@ -37,7 +38,9 @@ check:
   - raft-log-matching
   - raft-state-machine-safety
   - storage-is-bounded
-expect: { vacuous: [applied-exactly-once, failover-is-timely, majority-serves, raft-leader-completeness] }
+expect:
+  vacuous: [applied-exactly-once, detection-stays-timely, failover-is-timely, majority-serves, raft-leader-completeness,
+    repair-is-bounded, returns-to-normal]
 
 # `any` stands for all registered plugins, or all choices. Repeated values are drawn more often.
 features:
@@ -91,6 +94,34 @@ features:
       weight: 7
       with: { replicate: quorum, sync: [hinted-handoff, hinted-handoff, read-repair], client.write: quorum, client.read: [quorum, quorum, one] }
       without: { preset: any, versions: none, cluster.nodes: [1, 2], cluster.replication: 1, store.fsync: 1s, parameters.period: any }
+    # Blocking read repair guarantees monotonic reads. A write that reaches one replica puts that to the test.
+    sessions:
+      weight: 5
+      sync: read-repair
+      limits.spot-reads: false
+      with:
+        replicate: quorum
+        sync: [rejoin-sync, versioned-merge]
+        client.write: quorum
+        client.read: quorum
+        read-fence: fence
+        cluster.nodes: 3
+        cluster.replication: 3
+        membership.remove-after: never
+        workload: deletes
+        outages: [splits, splits, lossy]
+        parameters.source: [quorum, all]
+      without:
+        preset: any
+        versions: none
+        sync: [none, hook-copy]
+        store.fsync: 1s
+        tombstones: any
+        coordinator.sloppy: true
+        parameters.mode: [async, wipe]
+        parameters.scope: local
+        parameters.on-return: false
+        parameters.direction: [push, local-keys]
     consensus:
       weight: 15
       with: { replicate: raft, conflict: natural }
@@ -153,6 +184,79 @@ features:
         parameters.unclean: true
     # Also taken by the seeds that start from a pair of features which fits none of the above.
     anything: { weight: 4 }
+  # Each limit is what the design promises, in the configurations in which it does. A repair may wait
+  # for 30s for a source that is down.
+  waste:
+    unlimited: { weight: 12 }
+    # A comparison sends only differences. A staged move would make full copies.
+    differences:
+      weight: 4
+      check.repair-is-bounded: { known-records: 0, repeats: 2, longest: 1m }
+      with: { replicate: quorum, cluster.rebalance: immediate, alone: [digest-list, merkle, merkle, range, rateless-iblt, versioned-merge] }
+      # By design, owners hand collected tombstones back, and a backlog that is too short causes a copy at every pass.
+      without: &no-repeats
+        preset: any
+        versions: none
+        ending: light-loss
+        tombstones: *collected
+        parameters.equal: conflict
+        parameters.backlog: any
+    # A copy or a log sends each record once.
+    once:
+      weight: 3
+      check.repair-is-bounded: &once { repeats: 2, longest: 1m }
+      with: { replicate: quorum, alone: [delta-log, delta-log, rejoin-sync] }
+      without: *no-repeats
+    # This holds if the log reaches back, appends arrive in order, and an answer comes before the next heartbeat.
+    leaders:
+      weight: 4
+      network.latency: 1ms
+      check.repair-is-bounded: *once
+      with: { replicate: [primary, raft], repairs: fast, sizes: usual }
+      without: *no-repeats
+    # A throttled copy keeps its rate.
+    throttled:
+      weight: 2
+      check.repair-is-bounded: &throttled { repeats: 2, slowdown: 3, longest: 1m }
+      with: { replicate: quorum, alone: [delta-log, merkle, rejoin-sync, versioned-merge], workload: bulk, repairs: fast, sizes: usual, fetch.throttle: 50kB }
+      without: *no-repeats
+    # A follower does not start its copy over while `buffer` keeps the log for it.
+    buffered:
+      weight: 4
+      network.latency: 1ms
+      check.repair-is-bounded: *throttled
+      with:
+        replicate: [primary, raft]
+        workload: bulk
+        repairs: fast
+        sizes: usual
+        fetch.throttle: 50kB
+        parameters.backlog: 200B
+        parameters.buffer: 1MiB
+      without: { preset: any, versions: none, ending: light-loss }
+  # No second mechanism repeats the work of this one, or hides its mistakes.
+  alone:
+    unrestricted: { weight: 100 }
+    delta-log: { with: { sync: delta-log }, without: { sync: [digest-list, hook-copy, merkle, range, rateless-iblt, rejoin-sync, versioned-merge] } }
+    digest-list: { with: { sync: digest-list }, without: { sync: [delta-log, hook-copy, merkle, range, rateless-iblt, rejoin-sync, versioned-merge] } }
+    merkle: { with: { sync: merkle }, without: { sync: [delta-log, digest-list, hook-copy, range, rateless-iblt, rejoin-sync, versioned-merge] } }
+    range: { with: { sync: range }, without: { sync: [delta-log, digest-list, hook-copy, merkle, rateless-iblt, rejoin-sync, versioned-merge] } }
+    rateless-iblt: { with: { sync: rateless-iblt }, without: { sync: [delta-log, digest-list, hook-copy, merkle, range, rejoin-sync, versioned-merge] } }
+    rejoin-sync: { with: { sync: rejoin-sync }, without: { sync: [delta-log, digest-list, hook-copy, merkle, range, rateless-iblt, versioned-merge] } }
+    versioned-merge: { with: { sync: versioned-merge }, without: { sync: [delta-log, digest-list, hook-copy, merkle, range, rateless-iblt, rejoin-sync] } }
+  harm:
+    unprobed: { weight: 4 }
+    probed:
+      check.returns-to-normal: {}
+      # With the first two, every pass stores the same values again, by design.
+      without:
+        versions: none
+        parameters.equal: conflict
+        ending: [lasting-fault, light-loss]
+        operator: [grow, abandon, abandon-two, bury, fail-over]
+  uptime:
+    short: { weight: 40 }
+    long: { cluster.uptime: { pick: 2m..15m } }
   preset: any
   replicate: [any, quorum]
   versions: any
@@ -214,6 +318,16 @@ features:
       timeline.look: { at: 110s, read: key-1..key-20 }
       timeline.later: { workload: { keys: key-1..key-20, for: 2s, clients: 1, think: 100ms, mix: { read: 40%, write: 60% } } }
     preloaded: { preload: { keys: key-11..key-30, value-size: 1KiB }, nemesis.preset: [hosts, network] }
+    # A copy takes many round trips, and the load outlasts the faults.
+    bulk:
+      preload: { keys: key-1..key-300, value-size: 1KiB }
+      timeline.load.workload.value-size: 1KiB
+      nemesis.preset: [hosts, network]
+      nemesis.until: 20s
+      nemesis.faults.restart: { every: 2s..8s, wipe: { pick: [true, data] } }
+    # A session sees the value and the delete of a key in quick succession.
+    deletes:
+      timeline.load.workload: { keys: key-1..key-4, think: 20ms..200ms, mix: { read: 60%, write: 20%, delete: 20% } }
     registers:
       without: { replicate: [quorum, primary] }
       timeline.load: { at: 1s, wait: true }
@@ -314,11 +428,15 @@ features:
       # With the first two, every pass stores the same values again, by design. Gossiped heartbeats
       # are not normally distributed, so a detector that assumes that now and then suspects a healthy node.
       without: { versions: none, parameters.equal: conflict, parameters.distribution: normal }
-      check: [
-        applied-exactly-once, failover-is-timely, { idle-cluster-is-quiet: { for: 20s } }, majority-serves, membership-agrees,
-        no-duplicate-nodes, { no-under-replicated-partitions: { skip-stranded: true } }, one-map-an-epoch,
-        raft-acknowledged-entries-survive, raft-election-safety, raft-followers-catch-up, raft-leader-completeness,
-        raft-leader-exists, raft-log-matching, raft-state-machine-safety, storage-is-bounded]
+      check.idle-cluster-is-quiet: { for: 20s }
+    # The same node fails twice more, each time in a cluster that has recovered.
+    second-outage:
+      weight: 2
+      without: { cluster.nodes: [1, 2], workload: registers, operator: [shrink, replace, abandon, abandon-two, bury, fail-over] }
+      check.detection-stays-timely: {}
+      timeline.later: { at: 65s, crash: node-3, for: 25s, may-miss: true, if-tolerated: true }
+      timeline.go-on: { at: 120s, crash: node-3, for: 50s, may-miss: true, if-tolerated: true }
+      timeline.again: { workload: { keys: key-1..key-20, for: 10s, clients: 2, think: 500ms, mix: { read: 30%, write: 70% } } }
     light-loss:
       without: { workload: registers }
       network.loss: { pick: [0.2%, 1%] }
@@ -380,7 +498,7 @@ knobs:
     min-in-sync: [2]
     lag: [3s]
     lag-bytes: [500B]
-    buffer: [2KiB]
+    buffer: [2KiB, 1MiB]
     copy-delay: [1s]
     jitter: [500ms]
     concurrency: [3]

@@ -29,9 +29,9 @@ timeline:
   - { label: ask, at: 5s, read: { keys: key-1..key-20, clients: 2, every: 1s }, background: true }
   - { label: change, at: 6s, set: { s1: 1, s2: 1, s3: 1, s4: 1, s5: 1, s6: 1, s7: 1, s8: 1, s9: 1, s10: 1 }, background: true }
   - { label: power-cut, at: { pick: 6s..18s }, restart: { pick: [nodes, node-1, node-2, node-3] }, may-miss: true }
-  - { label: read-1, at: 25s, read: { keys: key-1..key-50, via: node-1, direct: true, clients: 3 } }
-  - { label: read-2, read: { keys: key-1..key-50, via: node-2, direct: true, clients: 3 } }
-  - { label: read-3, read: { keys: key-1..key-50, via: node-3, direct: true, clients: 3 } }
+  - { label: read-1, at: 25s, read: { keys: key-1..key-50, via: node-1, direct: true, clients: 3, may-miss: true } }
+  - { label: read-2, read: { keys: key-1..key-50, via: node-2, direct: true, clients: 3, may-miss: true } }
+  - { label: read-3, read: { keys: key-1..key-50, via: node-3, direct: true, clients: 3, may-miss: true } }
   # A majority must serve these, even if the third node is still down or cut off.
   - { label: serve, at: 34s, workload: { keys: key-51, operations: 9, clients: 3 } }
 nemesis:
@@ -55,5 +55,26 @@ nemesis:
     blink: { fault: crash-loop, every: 3s..8s, for: 1s..3s, target: random, down: 1ms..20ms, up: 300ms..1s }
     lost-replies: { fault: loss, every: 3s..8s, for: 1s..4s, share: 30%, from: nodes, to: clients, one-way: true }
 limits: { settle: 20s, settle-quiet: 2s, audit: true, spot-reads: true }
-check: [no-stale-read-after-repair, acknowledged-writes-survive, merge-never-regresses, no-duplicate-nodes, one-map-an-epoch, raft-election-safety, raft-log-matching, raft-leader-completeness, raft-state-machine-safety, raft-leader-exists, applied-exactly-once, no-under-replicated-partitions, raft-acknowledged-entries-survive, raft-followers-catch-up, majority-serves, storage-is-bounded]
-expect: { vacuous: [applied-exactly-once, raft-leader-completeness, merge-never-regresses, no-stale-read-after-repair, majority-serves] }
+check:
+  - no-stale-read-after-repair
+  - acknowledged-writes-survive
+  - merge-never-regresses
+  - no-duplicate-nodes
+  - one-map-an-epoch
+  - raft-election-safety
+  - raft-log-matching
+  - raft-leader-completeness
+  - raft-state-machine-safety
+  - raft-leader-exists
+  - applied-exactly-once
+  - no-under-replicated-partitions
+  - raft-acknowledged-entries-survive
+  - raft-followers-catch-up
+  - majority-serves
+  - storage-is-bounded
+  - { pick: [returns-to-normal, none, none, none, none, none, none, none] }
+  # A full copy sends each record once. A node may copy for two reasons: it returns, and it gains a partition.
+  - { pick: [{ repair-is-bounded: { repeats: 1 } }, none, none, none] }
+expect:
+  vacuous: [applied-exactly-once, raft-leader-completeness, merge-never-regresses, no-stale-read-after-repair, majority-serves,
+    returns-to-normal, repair-is-bounded]

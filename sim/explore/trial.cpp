@@ -324,7 +324,8 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   std::vector<std::string> asked = required_invariants(schedule);
   for (const std::string& name : schedule.expect.vacuous) {
     const InvariantSpec* const spec = Invariants::find(name);
-    if (spec != nullptr && spec->traits.needs_lasting_fault) std::erase(asked, name);
+    if (spec != nullptr && (spec->traits.needs_lasting_fault || spec->traits.needs_some_seeds))
+      std::erase(asked, name);
   }
   std::erase_if(out.judged, [&asked](const auto& each) {
     return each.second == 0 && !is_search_goal(each.first) &&

@@ -40,6 +40,8 @@ inline constexpr Excuse kConcurrentDelete{"concurrent-delete",
                                           "a concurrent delete may have replaced the write"};
 inline constexpr Excuse kMergedWrite{"merged-write", "a later record may have absorbed the write"};
 inline constexpr Excuse kSyncNotDue{"sync-not-due", "the node's periodic sync was not due yet"};
+inline constexpr Excuse kCostlyWithoutFaults{"costly-without-faults",
+                                             "the cost also grows in the same run without faults"};
 
 // The faults left no healthy majority for the client, so no time limit applies.
 inline constexpr Excuse kNoMajority{"no-majority",
@@ -96,7 +98,7 @@ inline constexpr const Excuse* kAll[] = {
     &kClockSkew,         &kTooFewOwners,     &kNoCandidate,
     &kNoDetector,        &kOneWayCut,        &kPartitionMoving,
     &kReadFenced,        &kFollowerStopped,  &kSlowReadRepair,
-    &kSlowRetries,       &kStartingUp};
+    &kSlowRetries,       &kStartingUp,       &kCostlyWithoutFaults};
 
 }  // namespace excuse
 

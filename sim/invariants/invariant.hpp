@@ -32,6 +32,7 @@
 #include "model/schedule.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/excuses.hpp"
+#include "sim/invariants/probes.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -120,6 +121,10 @@ struct Aftermath {
   const Machines* machines = nullptr;           // likewise
   bool stages_moves = false;
   const RepairClaims* repair_claims = nullptr;  // null unless the system has `repaired`
+  // With the trait `needs_probes`: the probe before the timeline, and then the later ones.
+  const std::vector<Probe>* probes = nullptr;
+  // Runs the schedule again without its faults. Only at_end may call it, and it may be empty.
+  std::function<void(const ProbeWitness&)> probe_without_faults{};
 
   // Whether the user asked for the invariant. Otherwise it runs as a guarantee or an audit.
   [[nodiscard]] bool is_requested(std::string_view invariant) const;
@@ -147,6 +152,11 @@ class Invariant {
   // For an invariant with a time bound of its own: at_end would fail now, but the system has until
   // this time. The recovery phase does not end before it.
   [[nodiscard]] virtual MonotonicTime waits_until(const World& /*world*/) const { return {}; }
+  // With the trait `needs_probes`, it is asked after the recovery phase and after each later probe.
+  // It returns the pause before another probe, or no value if it needs none.
+  [[nodiscard]] virtual std::optional<Duration> next_probe(const World& /*world*/) const {
+    return std::nullopt;
+  }
   // Once, when the run has settled.
   virtual void at_end(const World& /*world*/, MonotonicTime /*at*/, std::uint64_t /*event*/) {}
 
@@ -259,6 +269,8 @@ struct InvariantTraits {
   bool needs_lasting_fault = false;
   bool needs_final_reads = false;  // the last read of a key is retried if it gets no answer
   bool reads_claims = false;       // for external systems, it needs Aftermath::repair_claims
+  bool needs_probes = false;       // it needs Aftermath::probes
+  bool needs_some_seeds = false;   // like needs_lasting_fault, but for any other circumstance
 };
 
 struct InvariantSpec {

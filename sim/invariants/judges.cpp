@@ -144,6 +144,13 @@ MonotonicTime Judges::waits_until() const {
   return latest;
 }
 
+std::optional<Duration> Judges::next_probe() const {
+  for (const Judge& judge : judges_) {
+    if (const std::optional<Duration> pause = judge.invariant->next_probe(world_)) return pause;
+  }
+  return std::nullopt;
+}
+
 void Judges::at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath) {
   CHECK_THAT(!ended_);
   ended_ = true;

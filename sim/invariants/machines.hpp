@@ -70,6 +70,11 @@ class Machines {
   // Reports the client's tries and all disturbances from now on. A run has one watcher at most,
   // which must last until its end.
   virtual void watch(ClientId client, ClientWatcher& watcher) const = 0;
+  // The time from which no fault has affected the two nodes or the link between them. It is in the
+  // future while one still does, or while their streams may be catching up after one.
+  [[nodiscard]] virtual MonotonicTime calm_since(NodeId /*one*/, NodeId /*other*/) const {
+    return {};
+  }
 
   // The number of failed checks after which a member is down. 0 for other kinds of detector.
   [[nodiscard]] virtual std::uint32_t failure_limit() const = 0;

@@ -15,6 +15,8 @@ void SessionReads::after(const FactEvent& event, const World& world) {
 
 void SessionReads::judge(const FactEvent& event, const Operation& read, const World& world) {
   if (!is_answered_read(read)) return;
+  // No configuration guarantees it of one replica, which may be wiped, or only have coordinated.
+  if (read.direct && !aftermath().is_requested(name())) return;
   const SessionVersion* missed = nullptr;
   bool judged = false;
   for (const SessionVersion& version : had_before(sessions_, read.id)) {

@@ -27,6 +27,7 @@ class SessionReads : public Invariant {
                                                                       RequestId read) const = 0;
   // `had been acknowledged to it` or `it had been shown`.
   [[nodiscard]] virtual std::string how() const = 0;
+  [[nodiscard]] virtual std::string_view name() const = 0;
 
  private:
   void judge(const FactEvent& event, const Operation& read, const World& world);

@@ -199,6 +199,8 @@ class Disk {
   // Of the files whose names begin with `prefix`, as completed operations have left them.
   [[nodiscard]] std::uint64_t size_of_files(std::string_view prefix) const;
   [[nodiscard]] std::uint64_t bytes_read() const { return bytes_read_; }
+  // Counts a program's read of a file, although the page cache serves it.
+  void count_read(std::uint64_t bytes) { bytes_read_ += bytes; }
   // What a machine that lost power now would find at least: durable files and their bytes.
   [[nodiscard]] std::map<std::string, Bytes> durable_files() const;
 

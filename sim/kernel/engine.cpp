@@ -104,8 +104,10 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
     traffic.bytes_by_purpose[purpose] += bytes;
     if (tag.purpose == Purpose::foreground && (is_client(from) || is_client(to)))
       traffic.client_bytes += bytes;
-    if (options.node_traffic != nullptr && !is_client(from) && !is_client(to))
-      options.node_traffic->add(now, bytes);
+    if (!is_client(from) && !is_client(to)) {
+      traffic.node_bytes += bytes;
+      if (options.node_traffic != nullptr) options.node_traffic->add(now, bytes);
+    }
     if (tag.purpose == Purpose::repair) listener.on_repair_sent(from, to, frame, tag, bytes);
     if (!options.topology.sites.empty()) count_zones(from, to, tag.purpose, bytes);
   }

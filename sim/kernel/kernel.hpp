@@ -223,6 +223,7 @@ struct Traffic {
   std::array<bool, std::size_t{16} * 256>
       kinds{};                     // that were sent, by value: a channel is below 16
   std::uint64_t client_bytes = 0;  // foreground traffic to and from clients
+  std::uint64_t node_bytes = 0;    // all traffic between nodes
 };
 
 class Kernel {

@@ -9,6 +9,7 @@
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "sim/invariants/probes.hpp"
 #include "sim/kernel/kernel.hpp"
 
 namespace rejoin {
@@ -68,6 +69,8 @@ struct RunOptions {
   Duration pass_deadline{};
   // Only for an external system: the run ends with this probe, and its record is empty.
   CopyProbe* probe = nullptr;  // see reads/copy_probe.hpp
+  // If it is set, it decides on the probes after the recovery, and the run ends with the last one.
+  ProbeWitness probe_witness{};
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

@@ -94,19 +94,26 @@ class Swim final : public DetectorProtocol {
       return within == Duration::zero() || timers.fires_by(timer, env_.now() + within);
     };
     const Duration interval = host_.options.interval;
-    host_.audit(is_due(kPeriodTimer, interval) && is_due(kReconnectTimer, options_.reconnect) &&
-                    (options_.push_pull == Duration::zero() || timers.fires_by(kPushPullTimer)),
-                "SWIM's periodic tasks keep running");
-    host_.audit(!probe_ || is_due(kProbeTimer,
-                                  interval * (options_.lifeguard ? options_.awareness_max : 1)),
-                "a probe ends within `awareness-max` intervals");
-    host_.audit(relays_.empty() || is_due(kRelayTimer, host_.options.timeout),
-                "an indirect probe has a timeout");
-    host_.audit(!view_.has_gossip() || options_.gossip_nodes == 0 ||
-                    is_due(kGossipTimer, options_.gossip_interval),
-                "a rumor is gossiped in the next round");
+    host_.expect(
+        is_due(kPeriodTimer, interval) && is_due(kReconnectTimer, options_.reconnect) &&
+            (options_.push_pull == Duration::zero() || timers.fires_by(kPushPullTimer)),
+        "SWIM's periodic tasks keep running",
+        AUDIT_VALUES(is_due(kPeriodTimer, interval), is_due(kReconnectTimer, options_.reconnect),
+                     timers.fires_by(kPushPullTimer)));
+    host_.expect(!probe_ || is_due(kProbeTimer,
+                                   interval * (options_.lifeguard ? options_.awareness_max : 1)),
+                 "a probe ends within `awareness-max` intervals",
+                 AUDIT_VALUES(interval, timers.deadline(kProbeTimer)));
+    host_.expect(relays_.empty() || is_due(kRelayTimer, host_.options.timeout),
+                 "an indirect probe has a timeout",
+                 AUDIT_VALUES(relays_.size(), timers.deadline(kRelayTimer)));
+    host_.expect(!view_.has_gossip() || options_.gossip_nodes == 0 ||
+                     is_due(kGossipTimer, options_.gossip_interval),
+                 "a rumor is gossiped in the next round",
+                 AUDIT_VALUES(options_.gossip_interval, timers.deadline(kGossipTimer)));
     const std::optional<MonotonicTime> expiry = view_.next_expiry();
-    host_.audit(!expiry || timers.fires_by(kSuspicionTimer, *expiry), "a suspicion ends on time");
+    host_.expect(!expiry || timers.fires_by(kSuspicionTimer, *expiry), "a suspicion ends on time",
+                 AUDIT_VALUES(expiry, timers.deadline(kSuspicionTimer)));
   }
 
  private:
@@ -355,7 +362,8 @@ class Swim final : public DetectorProtocol {
     }
     const std::size_t down = view_.down().size();
     if (!receive(message)) return false;
-    host_.audit(view_.down().size() <= down, "the view of another member convicts nobody");
+    host_.expect(view_.down().size() <= down, "the view of another member convicts nobody",
+                 AUDIT_VALUES(from, down, view_.down().size()));
     if (!message.is_reply) send_view(from, message.number, true);
     return true;
   }

@@ -66,6 +66,7 @@ class View {
     std::size_t accusers = 0;
     std::optional<std::int64_t> times_sent{};  // of the rumor that is queued
     friend bool operator==(const Belief&, const Belief&) = default;
+    REJOIN_FIELDS(version, health, since, accusers, times_sent)
   };
   [[nodiscard]] Belief belief_about(NodeId node) const;
   void audit_rumor(const Rumor& rumor, const Belief& before) const;

@@ -157,6 +157,7 @@ void Log::commit(Offset offset, std::optional<Offset> keep) {
   watermark_ = std::max(watermark_, std::min(offset, end()));
   // In batches, because each one rewrites the prefix.
   const std::uint64_t backlog = settings_.backlog_bytes;
+  if (MUTANT("primary-buffer-ignored")) keep.reset();
   const Offset kept = std::min(watermark_, keep.value_or(watermark_));
   if (bytes_.get() <= backlog + backlog / 16 || start() >= kept) return;
   while (bytes_.get() > backlog && start() < kept) {

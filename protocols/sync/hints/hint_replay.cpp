@@ -42,7 +42,8 @@ std::optional<std::uint64_t> HintReplay::keep(NodeId owner, const Record& record
     if (NodeAudit* const audit = context_.bus.node_audit()) {
       audit->on_hinted(owner, record.key);
       context_.bus.audit(log_.hints().at(known->second).record.origin == record.origin,
-                         "only tries of one write share a hint");
+                         "only tries of one write share a hint",
+                         AUDIT_VALUES(owner, record.key, record.origin));
     }
     return known->second;
   }
@@ -59,7 +60,8 @@ std::optional<std::uint64_t> HintReplay::keep(NodeId owner, const Record& record
   const bool away_too_long =
       now - *line.missing >= options_.window || (is_silent && absences_.exceeds_window(owner, now));
   context_.bus.audit(!away_too_long || is_silent,
-                     "hints stop only for an owner that has been silent for `window`");
+                     "hints stop only for an owner that has been silent for `window`",
+                     AUDIT_VALUES(owner, now, line.missing, options_.window));
   if (!away_too_long && log_.hints().size() >= options_.cap) make_room();
   if (away_too_long || log_.hints().size() >= options_.cap) {
     context_.bus.publish(fact::HintEnded{.owner = owner,
@@ -96,7 +98,8 @@ void HintReplay::forget(std::uint64_t seq, const std::string& how) {
     context_.bus.audit(how == kDelivered || held_elsewhere_.contains(seq) ||
                            context_.env.wall_now() - hint.kept > lifetime() || life.is_none() ||
                            (options_.by_incarnation && life != hint.incarnation),
-                       "a hint is given up only when it has expired");
+                       "a hint is given up only when it has expired",
+                       AUDIT_VALUES(hint.owner, hint.kept, context_.env.wall_now(), lifetime()));
   }
   line.waiting.erase(seq);
   line.lent.erase(seq);
@@ -398,7 +401,8 @@ void HintReplay::on_store_durable() {
 void HintReplay::held_by(std::uint64_t seq, NodeId target) {
   Sent& sent = in_flight_.at(seq);
   context_.bus.audit(target != context_.self || sent.own_seq <= context_.store.durable_sequence(),
-                     "a hint is delivered only when its write is durable");
+                     "a hint is delivered only when its write is durable",
+                     AUDIT_VALUES(seq, sent.own_seq, context_.store.durable_sequence()));
   sent.targets.erase(target);
   if (!sent.targets.empty()) return;
   if (sent.to_owner) return forget(seq, kDelivered);

@@ -71,7 +71,8 @@ void Cleanup::drop_released() {
   for (const PartitionId partition : std::exchange(released_, {})) {
     if (!is_former(partition)) continue;
     context_.bus.audit(!keeper_.vouches_for(partition),
-                       "a node stops vouching for a copy before it drops it");
+                       "a node stops vouching for a copy before it drops it",
+                       AUDIT_VALUES(partition));
     deltas_.forget_positions(partition);
     context_.store.drop(partition);
   }

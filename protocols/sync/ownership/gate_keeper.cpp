@@ -172,7 +172,8 @@ void GateKeeper::leave(Turn how) {
     holdings_[p] = Holding{};
     if (fenced()) close(PartitionId(p));
     context_.bus.audit(context_.gate.is_open(PartitionId(p)) != fenced(),
-                       "an evicted node serves reads only if it has no fence");
+                       "an evicted node serves reads only if it has no fence",
+                       AUDIT_VALUES(PartitionId(p), fenced()));
   }
 }
 
@@ -223,8 +224,10 @@ void GateKeeper::admit(PartitionId partition, bool will_repair, MonotonicTime si
 }
 
 void GateKeeper::open(PartitionId partition, bool claims_repaired, MonotonicTime since) {
-  context_.bus.audit(!fenced() || (context_.is_owner(partition) && !queue_.pending(partition)),
-                     "a fence opens only on an owner with nothing left to repair");
+  context_.bus.audit(
+      !fenced() || (context_.is_owner(partition) && !queue_.pending(partition)),
+      "a fence opens only on an owner with nothing left to repair",
+      AUDIT_VALUES(partition, context_.is_owner(partition), queue_.pending(partition)));
   context_.gate.open(partition);
   context_.bus.publish(fact::GateOpened{partition, claims_repaired, since});
 }

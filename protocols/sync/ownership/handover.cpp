@@ -101,7 +101,8 @@ void Handover::copy(const Move& move) {
   if (MUTANT("rebalance-one-source")) sources.resize(1);
   context_.bus.audit(
       contains(sources, move.from) || owners.size() - sources.size() <= context_.replication / 2,
-      "a move copies from the owner that leaves, or from enough to meet every majority");
+      "a move copies from the owner that leaves, or from enough to meet every majority",
+      AUDIT_VALUES(move, owners, sources));
   copying_.insert(partition);
   const Epoch epoch = context_.map().changed_at(partition);
   queue_.add(

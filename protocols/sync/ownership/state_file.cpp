@@ -39,7 +39,8 @@ void StateFile::start() {
 
 std::optional<Turn> StateFile::on_io(const IoDone& done) {
   if (done.token == kWriteState) {
-    bus_.audit(io_ == Io::writing, "one replacement of the sync state is under way at a time");
+    bus_.audit(io_ == Io::writing, "one replacement of the sync state is under way at a time",
+               AUDIT_VALUES(io_));
     io_ = Io::idle;
     if (done.status != IoStatus::ok) {
       env_.halt_with(HaltCode::disk_failed, "the sync state could not be written");

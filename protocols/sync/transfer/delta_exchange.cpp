@@ -22,10 +22,11 @@ bool DeltaExchange::on_reply(const ExchangeSession& session, DeltaReply reply) {
   if (context_.bus.is_audited() && !reply.needs_copy &&
       !(reply.records.empty() && differing_.empty())) {
     context_.bus.audit(deltas_.position(partition, session.source()) != reply.reached,
-                       "a position is logged after the records that it covers");
+                       "a position is logged after the records that it covers",
+                       AUDIT_VALUES(partition, session.source(), reply.reached));
   }
   if (!reply.needs_copy && !session.merge(std::move(reply.records))) return false;
-  session.on_success(advance);
+  if (!(reply.needs_copy && MUTANT("delta-copy-not-saved"))) session.on_success(advance);
   session.count_chunk();
   if (reply.needs_copy || reply.reached.offset != reply.until) session.note_progress();
   if (reply.needs_copy) {

@@ -73,7 +73,8 @@ void DeltaKeeper::draw_id() {
   // The draw depends on the clocks, which can repeat after a reboot.
   while (id_ == inherited_.id || id_ == delta_notes::kPreloadedId) ++id_;
   if (MUTANT("delta-id-survives-restart") && inherited_.id != 0) id_ = inherited_.id;
-  context_.bus.audit(id_ != inherited_.id, "each process has a replication id of its own");
+  context_.bus.audit(id_ != inherited_.id, "each process has a replication id of its own",
+                     AUDIT_VALUES(id_, inherited_));
   const std::uint64_t mark =
       inherited_.id == delta_notes::kPreloadedId ? delta_notes::kContinuesPreload : 0;
   id_logged_at_ = delta_notes::write(context_.store, delta_notes::kIdPartition,
@@ -110,7 +111,8 @@ std::uint64_t DeltaKeeper::answer(const DeltaRequest& request, DeltaReply& reply
                            (request.since.id == id_
                                 ? after > store.last_sequence()
                                 : request.since.id != inherited_.id || after > inherited_.offset),
-                       "a position within the backlog needs no full copy");
+                       "a position within the backlog needs no full copy",
+                       AUDIT_VALUES(partition, request.since, backlog.floor(), id_, inherited_));
     reply.needs_copy = true;
     reply.until = backlog.head();
     reply.reached = {.id = id_, .offset = reply.until};

@@ -55,7 +55,9 @@ reconcile::MerkleReplica TreeKeeper::replica(PartitionId partition) {
   const auto at = trees_.find(partition);
   Kept& kept = at == trees_.end() ? build(partition) : at->second;
   context_.bus.audit(kept.index.tree().root().items == context_.store.record_count(partition),
-                     "a Merkle tree has an item for each record");
+                     "a Merkle tree has an item for each record",
+                     AUDIT_VALUES(partition, kept.index.tree().root().items,
+                                  context_.store.record_count(partition)));
   return {.tree = kept.index.tree(),
           .list = [&kept](std::span<const reconcile::LeafRange> ranges,
                           std::vector<reconcile::Item>& out) { kept.index.list(ranges, out); },

@@ -12,6 +12,7 @@
 #include "protocols/replication/replication.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/run/base/descriptions.hpp"
+#include "sim/run/timeline/probe_load.hpp"
 
 namespace rejoin::app {
 
@@ -174,6 +175,9 @@ void TraceFilter::Known::add(const Schedule& schedule) {
     if (operate != nullptr) keys.insert(operate->keys.begin(), operate->keys.end());
     const auto* const workload = std::get_if<action::Workload>(&step.action);
     if (workload != nullptr) keys.insert(workload->keys.begin(), workload->keys.end());
+  }
+  if (sim::ProbeLoad::is_needed_by(schedule)) {
+    for (Key& key : sim::ProbeLoad::keys()) keys.insert(std::move(key));
   }
 }
 

@@ -54,7 +54,13 @@ class Author {
     if (4 * look_.start_time > 70s)
       by_default(by_default(file_, "limits", sim::make_map({})), "settle",
                  sim::make_scalar(to_text(4 * look_.start_time)));
+    const bool has_own_checks = file_.find("check") != nullptr;
     by_default(file_, "check", list_of(checks()));
+    // A seed that ends with other members has no later probe to compare.
+    if (!has_own_checks) {
+      by_default(by_default(file_, "expect", sim::make_map({})), "vacuous",
+                 list_of({"returns-to-normal"}));
+    }
     for (const char* const key : {"format", "cluster", "nemesis"}) file_.erase(key);
     for (const sim::Entry& each : file_.entries) line(0, each.key, each.value);
     return out_;
@@ -177,6 +183,7 @@ class Author {
     if (look_.nodes > 1 && (is_eventual_ || copies() != 0)) out.emplace_back("replicas-converge");
     if (!trials_.cluster().system.sharding.repaired.empty())
       out.emplace_back("no-stale-read-after-repair");
+    out.emplace_back("returns-to-normal");
     return out;
   }
 

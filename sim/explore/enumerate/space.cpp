@@ -11,6 +11,7 @@
 #include "model/text/listing.hpp"
 #include "model/wire.hpp"
 #include "sim/run/base/observer.hpp"
+#include "sim/run/timeline/probe_load.hpp"
 #include "sim/run/timeline/start_wait.hpp"
 
 namespace rejoin::sim {
@@ -209,6 +210,16 @@ tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
     return tl::unexpected(SpaceRefusal{"--from (" + to_seconds_text(*from) +
                                        ") is later than --until (" + to_seconds_text(*until) +
                                        ")"});
+  }
+  if (ProbeLoad::is_needed_by(schedule) || schedule.cluster.uptime != Duration::zero()) {
+    const bool has_started = !plain.empty() && plain.front().label == kSetupLabel;
+    const MonotonicTime start = has_started ? plain.front().began : MonotonicTime{};
+    return SpaceOrigin{schedule,
+                       bounds,
+                       std::max(*from, start),
+                       *until,
+                       counting::distinct_nodes(schedule, bounds, plain),
+                       start.time_since_epoch()};
   }
   return SpaceOrigin{counting::with_fixed_start(schedule, plain), bounds, *from, *until,
                      counting::distinct_nodes(schedule, bounds, plain)};

@@ -26,7 +26,8 @@ bool fits_a_file(const std::string& name) {
 
 // When the added steps begin to count: on the last whole millisecond before the window.
 MonotonicTime anchor_of(const SpaceOrigin& origin) {
-  const Duration before = std::max(origin.from.time_since_epoch() - 1ns, Duration{});
+  const Duration before =
+      std::max(origin.from.time_since_epoch() - origin.setup_time - 1ns, Duration{});
   return MonotonicTime(before - before % 1ms);
 }
 

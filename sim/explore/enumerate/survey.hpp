@@ -35,6 +35,7 @@ struct SpaceOrigin {
   MonotonicTime from{};
   MonotonicTime until = kForever;
   std::vector<NodeId> distinct{};  // the file or the bounds tell these from all others; sorted
+  Duration setup_time{};           // The `at` of a step counts from then.
 
   // The schedule with a step more for each, at the end of its timeline.
   [[nodiscard]] Schedule with(const AddedFaults& faults) const;

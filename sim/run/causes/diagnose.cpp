@@ -398,7 +398,9 @@ class Diagnoser {
     const fact::FullCopyBegun* last = nullptr;
     for_each_fact<fact::FullCopyBegun>(
         run_, symptom_, [&last](const Noted& /*noted*/, const auto& copy) { last = &copy; });
-    if (last == nullptr || (about_.name != "full_copies" && !has_code("copy"))) return {};
+    if (last == nullptr ||
+        (about_.name != "full_copies" && !has_code("copy") && !has_code("repeated-copy")))
+      return {};
     return full_copies_for(*run_.log, last->follower, last->partition, {{}, symptom_});
   }
 

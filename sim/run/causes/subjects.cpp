@@ -135,6 +135,10 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
     });
   } else {
     out.is_about_time = name.ends_with("-serves") || name == "last-reads-answered";
+    if (violation != nullptr && violation->fields.contains("first_probe") && !all.empty()) {
+      out.is_about_time = true;
+      out.is_latency = !is_unserved(*all.front());
+    }
     if (violation != nullptr && violation->fields.contains("outage_ns") && !all.empty())
       all.insert(all.begin(), longest_wait(run, *violation, *all.front()));
   }

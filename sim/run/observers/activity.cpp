@@ -8,6 +8,7 @@
 #include "model/system.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
+#include "sim/invariants/probes.hpp"
 #include "sim/run/base/targets.hpp"
 
 namespace rejoin::sim {
@@ -83,7 +84,8 @@ void Activity::after_fact(MonotonicTime at, const FactSource& /*source*/, const 
 }
 
 void Activity::count(const Operation& operation) {
-  if (operation.kind == OperationKind::configure) return;
+  // A probe says nothing about whether the scenario's own operations were served.
+  if (operation.kind == OperationKind::configure || is_probe(operation)) return;
   count(operation, history::changes_state(operation) ? writes_ : reads_);
   const history::Workload* const model = history::Workloads::find(history::workload_of(operation));
   if (model == nullptr) return;

@@ -204,10 +204,17 @@ void Recorder::add_answers() {
     const bool open = !operation.returned && !given_up_.contains(operation.id);
     if (open) note_unanswered(operation);
   }
+  std::set<std::string_view> optional;
+  for (const Step& step : schedule_.timeline) {
+    const auto* const operate = std::get_if<action::Operate>(&step.action);
+    if (operate != nullptr && operate->may_miss) optional.insert(step.label);
+  }
   for (Transition& step : record_.transitions) {
     const auto of_step = answers.find(step.label);
     const std::string words = of_step == answers.end() ? "" : of_step->second.words();
     if (!words.empty()) step.what += ": " + words;
+    if (of_step == answers.end() && optional.contains(step.label))
+      step.what += ": skipped, because the node is out of reach for good";
   }
 }
 
@@ -398,7 +405,8 @@ void Recorder::count(const FactSource& source, const Fact& fact) {
 
 void Recorder::on_read(const Operation& read) {
   ReadRecord out{.operation = read, .stale = false, .expected_value = {}, .why = {}};
-  const bool is_extra = read.label == SpotReader::kLabel || read.label == FinalReads::kLabel;
+  const bool is_extra =
+      read.label == SpotReader::kLabel || read.label == FinalReads::kLabel || is_probe(read);
   if (read.result == ResultKind::unavailable) {
     ++counts_["unavailable_reads"];
   } else if (const Operation* missed = world_.missed_by(read)) {

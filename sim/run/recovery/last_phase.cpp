@@ -55,6 +55,11 @@ void LastPhase::begin(Duration extra) {
   (void)revive();
 }
 
+void LastPhase::resume() {
+  earliest_look_ = kernel_.now() + schedule_.limits.settle_quiet;
+  deadline_ = kernel_.now() + schedule_.limits.settle;
+}
+
 MonotonicTime LastPhase::next_look() const {
   return std::min(deadline_,
                   std::max(earliest_look_, world_.last_change() + schedule_.limits.settle_quiet));

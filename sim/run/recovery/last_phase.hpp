@@ -46,6 +46,8 @@ class LastPhase final : public RunObserver {
 
   // While it makes progress, the phase may outlast its deadline by `extra`.
   void begin(Duration extra);
+  // Goes on after operations that followed its end, with a new deadline.
+  void resume();
   // Null before the phase.
   [[nodiscard]] RecoveryProgress* progress() { return progress_ ? &*progress_ : nullptr; }
   // The next time at which the phase may end.

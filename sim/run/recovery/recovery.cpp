@@ -18,19 +18,48 @@ Recovery::Recovery(const RunView& run, Kernel& kernel, EventLoop& loop, Timeline
 }
 
 End Recovery::run(const Inputs& inputs) {
+  if (inputs.inspector != nullptr) inputs.inspector->on_recovery();
+  timeline_.dismiss();
+  last_phase_.begin(inputs.options.extra_settle);
+  context_.recovery_began = kernel_.now();
+  context_.is_healed = schedule_.limits.heal;
+  context_.is_recovering = true;
+  inputs.judges.inform(context_);
+  const End end = come_to_rest(inputs);
+  // Probes would give replicas that have failed their check a second chance.
+  if (end != End::settled || have_replicas_failed_ || !next_probe(inputs)) return end;
+  has_read_replicas_ = false;
+  while (const std::optional<Duration> pause = next_probe(inputs)) {
+    if (!inputs.probes->run_later(*pause)) return loop_.stop_reason();
+    const ProbeWitness& witness = inputs.options.probe_witness;
+    if (witness && !witness(inputs.probes->results().back())) return End::aborted;
+  }
+  last_phase_.resume();
+  return come_to_rest(inputs);
+}
+
+std::optional<Duration> Recovery::next_probe(const Inputs& inputs) const {
+  if (inputs.probes == nullptr) return std::nullopt;
+  return inputs.options.probe_witness ? Duration::zero() : inputs.judges.next_probe();
+}
+
+End Recovery::come_to_rest(const Inputs& inputs) {
   Inspector* const inspector = inputs.inspector;
-  if (inspector != nullptr) inspector->on_recovery();
   End end = settle(inputs);
   if (end == End::settled) end = retry_final_reads(inputs);
   const bool has_recovered = end == End::settled || end == End::cut_short;
   if (!has_recovered || inspector == nullptr) return end;
-  ConvergenceWatch* const watch = inspector->watch();
+  const bool has_probed = inputs.probes != nullptr && inputs.probes->results().size() > 1;
+  ConvergenceWatch* const watch = has_probed ? nullptr : inspector->watch();
   while (watch != nullptr && watch->is_waiting() &&
          kernel_.now() < watch->last_fault() + inputs.options.repair_deadline) {
     if (!loop_.advance()) return loop_.stop_reason();
   }
   if (inspector->has_final_check()) {
-    inspector->converge([this](bool /*is_violated*/) { has_read_replicas_ = true; });
+    inspector->converge([this](bool is_violated) {
+      has_read_replicas_ = true;
+      have_replicas_failed_ = is_violated;
+    });
     while (!has_read_replicas_) {
       if (!loop_.advance()) return loop_.stop_reason();
     }
@@ -43,12 +72,6 @@ End Recovery::run(const Inputs& inputs) {
 }
 
 End Recovery::settle(const Inputs& inputs) {
-  timeline_.dismiss();
-  last_phase_.begin(inputs.options.extra_settle);
-  context_.recovery_began = kernel_.now();
-  context_.is_healed = schedule_.limits.heal;
-  context_.is_recovering = true;
-  inputs.judges.inform(context_);
   while (!loop_.is_aborted()) {
     last_phase_.progress()->watch_traffic();
     if (loop_.step_to_news(last_phase_.next_look())) continue;

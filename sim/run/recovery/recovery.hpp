@@ -1,5 +1,6 @@
 // Drives a run from the end of its timeline to its final state. The cluster settles, unanswered
-// final reads are retried, and then the replicas of an external system are read.
+// final reads are retried, and then the replicas of an external system are read. If an invariant
+// then asks for probes, all of this is repeated after them.
 //
 // LastPhase heals the faults and decides when the cluster has settled. No violation is found here.
 #pragma once
@@ -14,6 +15,7 @@
 #include "sim/run/recovery/last_phase.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/systems/builtin/costs.hpp"
+#include "sim/run/timeline/probe_load.hpp"
 
 namespace rejoin::sim {
 
@@ -26,6 +28,7 @@ class Recovery {
     Inspector* inspector;  // It is null for the built-in node.
     // Adds a fact about a retried read to the history.
     std::function<void(const FactSource&, const Fact&)> publish;
+    ProbeLoad* probes;  // It is null unless an invariant needs probes.
   };
 
   // All arguments must outlive it. It keeps the checkers' `context` up to date with the phase.
@@ -53,6 +56,8 @@ class Recovery {
   void annotate(RunRecord& record) const;
 
  private:
+  [[nodiscard]] End come_to_rest(const Inputs& inputs);
+  [[nodiscard]] std::optional<Duration> next_probe(const Inputs& inputs) const;
   [[nodiscard]] End settle(const Inputs& inputs);
   [[nodiscard]] MonotonicTime awaited(const Inputs& inputs);
   [[nodiscard]] MonotonicTime awaited_pass(const Costs& costs, Duration deadline) const;
@@ -66,6 +71,7 @@ class Recovery {
   LastPhase last_phase_;
   std::optional<FinalReads> final_reads_;
   bool has_read_replicas_ = false;
+  bool have_replicas_failed_ = false;
 };
 
 }  // namespace rejoin::sim

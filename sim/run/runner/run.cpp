@@ -16,6 +16,7 @@
 #include "sim/run/reads/inspector.hpp"
 #include "sim/run/recovery/recovery.hpp"
 #include "sim/run/runner/attempts.hpp"
+#include "sim/run/runner/control.hpp"
 #include "sim/run/runner/observer_set.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/machine_view.hpp"
@@ -93,6 +94,7 @@ class Runner final : public KernelListener {
     observers_.all.add(commands_);
     observers_.all.add(machines_);
     fill_check_context();
+    if (ProbeLoad::is_needed_by(schedule)) add_probes();
     if (ClusterSlot* const cluster = system.cluster_slot()) add_inspector(*cluster);
     judges_.inform(aftermath_);
     judges_.set_arbiter(std::bind_front(&GuaranteeScope::rule, &guarantees_));
@@ -113,11 +115,11 @@ class Runner final : public KernelListener {
     if (options_.provenance != nullptr) system_->ask_for_reasons();
     if (observers_.sampler) observers_.sampler->begin();
     if (options_.probe != nullptr) loop_.stop_after(options_.probe->at);
-    End end = playback_.run();
+    End end = playback_.run(probes_ ? &*probes_ : nullptr);
     if (end == End::settled && !timeline_.has_diverged()) end = recover();
     if (options_.probe != nullptr) {
       probe(*options_.probe);
-    } else if (!must_restart()) {
+    } else if (!must_restart() && !options_.probe_witness) {
       const WriteTally writes = collect(end);
       rule(end, writes);
       decide(end);
@@ -159,6 +161,12 @@ class Runner final : public KernelListener {
   void on_repair_sent(Address from, Address to, ByteView frame, const Tag& tag,
                       std::uint64_t bytes) override {
     if (observers_.costs) observers_.costs->ledger().on_sent(from, to, frame, tag, bytes);
+    if (!judges_.is_interested_in(fact_index<fact::RepairSent>())) return;
+    auto [sender, facts] = RepairLedger(view_).facts_of(from, to, frame, bytes);
+    for (fact::RepairSent& each : facts) {
+      judges_.on_fact(kernel_.now(), kernel_.events(),
+                      {.node = sender, .client = {}, .incarnation = {}}, std::move(each));
+    }
   }
 
  private:
@@ -189,6 +197,14 @@ class Runner final : public KernelListener {
     aftermath_.election = schedule_.node.raft.election.max;
   }
 
+  void add_probes() {
+    observers_.all.add(probes_.emplace(view_, loop_, timeline_));
+    aftermath_.probes = &probes_->results();
+    aftermath_.probe_without_faults = [this](const ProbeWitness& witness) {
+      probe_without_faults(schedule_, options_, witness);
+    };
+  }
+
   void add_inspector(ClusterSlot& cluster) {
     observers_.all.add(inspector_.emplace(cluster, kernel_, judges_.world(), aftermath_.has_faults,
                                           observers_.all));
@@ -217,9 +233,11 @@ class Runner final : public KernelListener {
                           .judges = judges_,
                           .costs = observers_.costs ? &*observers_.costs : nullptr,
                           .inspector = inspector_ ? &*inspector_ : nullptr,
-                          .publish = [this](const FactSource& source, const Fact& fact) {
-                            judge_fact(kernel_.now(), kernel_.events(), source, fact);
-                          }});
+                          .publish =
+                              [this](const FactSource& source, const Fact& fact) {
+                                judge_fact(kernel_.now(), kernel_.events(), source, fact);
+                              },
+                          .probes = probes_ ? &*probes_ : nullptr});
   }
 
   // The timeline stands still meanwhile, so that no later step changes the answers.
@@ -326,6 +344,7 @@ class Runner final : public KernelListener {
   Timeline timeline_;
   Playback playback_;
   Recovery recovery_;
+  std::optional<ProbeLoad> probes_;
   std::optional<Inspector> inspector_;  // of an external system
   bool stops_early_ = false;  // Later rounds would add nothing to a crash or a false claim.
   bool is_probing_ = false;

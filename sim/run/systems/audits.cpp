@@ -35,7 +35,8 @@ class AuditList {
     add_of_service();
     const ReplicationSpec& replication = replication_of(node_);
     if (replication.has_groups) {
-      add_like("linearizable", "no-resurrection");
+      for (const char* name : {"no-resurrection", "read-your-writes", "monotonic-reads"})
+        add_like("linearizable", name);
       return add("leases-disjoint", {true_timers_});
     }
     add("acknowledgements-durable");
@@ -177,9 +178,11 @@ class AuditList {
     const std::uint32_t copies = node_.partitioning.replication;
     if (needs(condition::latest_shown().met(terms_, {}) &&
                   2 * replicas_needed(terms_.client.read, copies) > copies,
-              {of_reads},
-              "use `client.read: quorum`, and a `conflict` that shows the latest write"))
+              {of_reads, "read-your-writes"},
+              "use `client.read: quorum`, and a `conflict` that shows the latest write")) {
       add(of_reads, intact);
+      add("read-your-writes", intact);
+    }
   }
 
   const Schedule& schedule_;

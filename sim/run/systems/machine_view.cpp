@@ -158,6 +158,8 @@ void MachineView::after_fact(MonotonicTime at, const FactSource& source, const F
   if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
     const auto has_ended = [ended](const auto& each) { return each.label == ended->label; };
     if (std::erase_if(in_force_, has_ended) != 0) harmed_ = at;
+    // A stream retransmits up to this much later, and then delivers all that has queued up.
+    spans_.end(ended->label, at + schedule_.network.stream.rto_max);
   }
   // A node in a crash loop stays outside the majority, so its restarts buy the others no time.
   const auto impairs_it = [&](const auto& each) { return contains(gray_nodes(each), source.node); };
@@ -181,9 +183,10 @@ void MachineView::on_injected(const Step& step, const std::string& /*says*/,
       traits.is_outage && !traits.ended_by_heal &&
       std::ranges::count(Faults::find(announced_.fault)->claims, Hold::kills, &Claim::hold) != 0;
   if (!traits.is_outage && names_clients(step)) announced_.nodes.clear();
-  if (injection.end && !traits.is_harmless && !traits.only_notifies && !traits.ended_by_start &&
-      !only_kills)
-    in_force_.push_back(announced_);
+  const bool lasts =
+      injection.end && !traits.only_notifies && !traits.ended_by_start && !only_kills;
+  if (lasts && !traits.is_harmless) in_force_.push_back(announced_);
+  spans_.add(announced_, lasts ? kForever : kernel_.now());
   notify_watcher();
 }
 
@@ -494,6 +497,14 @@ void MachineView::watch(ClientId client, ClientWatcher& watcher) const {
   client_program(kernel_, client).watch_tries([this](const Operation& operation, Address target) {
     watcher_->on_try(kernel_.now(), kernel_.events(), operation, node_at(target));
   });
+}
+
+MonotonicTime MachineView::calm_since(NodeId one, NodeId other) const {
+  const ShadowNode& first = world_.node(one);
+  const ShadowNode& second = world_.node(other);
+  if (!first.up || !second.up) return kForever;
+  return std::max({spans_.last_end(one, other), first.started, second.started,
+                   kernel_.disks_slow_until(), kernel_.queues_long_until()});
 }
 
 std::uint32_t MachineView::failure_limit() const {

@@ -11,6 +11,7 @@
 #include "sim/invariants/machines.hpp"
 #include "sim/invariants/world/stopped_followers.hpp"
 #include "sim/run/base/observer.hpp"
+#include "sim/run/systems/fault_spans.hpp"
 
 namespace rejoin::sim {
 
@@ -30,6 +31,7 @@ class MachineView final : public Machines, public RunObserver {
   [[nodiscard]] const Excuse* why_unreachable(ClientId client,
                                               const HealthyCore& from) const override;
   void watch(ClientId client, ClientWatcher& watcher) const override;
+  [[nodiscard]] MonotonicTime calm_since(NodeId one, NodeId other) const override;
   [[nodiscard]] std::uint32_t failure_limit() const override;
   [[nodiscard]] std::uint64_t backlog_bytes() const override { return needs_.log_bytes; }
   [[nodiscard]] const Params* hint_params() const override;
@@ -62,6 +64,7 @@ class MachineView final : public Machines, public RunObserver {
   MonotonicTime copied_{};  // when a repair last brought a record
   fact::FaultInjected announced_;
   std::vector<fact::FaultInjected> in_force_;
+  FaultSpans spans_;
   std::map<Address, MonotonicTime> published_;  // when the cluster committed each new address
   MonotonicTime disturbed_{};
   MonotonicTime harmed_{};  // see HealthyCore::healthy_since

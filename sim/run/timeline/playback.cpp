@@ -10,10 +10,11 @@
 
 namespace rejoin::sim {
 
-End Playback::run() {
+End Playback::run(ProbeLoad* probes) {
   // Clients start at the first instant, in any order, and the steps need them.
   while (!clients_are_up() && kernel_.step()) {}
-  const End end = has_setup_phase(schedule_.cluster) ? set_up() : await_start();
+  End end = has_setup_phase(schedule_.cluster) ? set_up() : await_start();
+  if (end == End::settled) end = warm_up(probes);
   if (end != End::settled) return end;
   timeline_.begin(record_.setup_time);
   return play();
@@ -65,7 +66,24 @@ End Playback::await_start() {
   return End::settled;
 }
 
+End Playback::warm_up(ProbeLoad* probes) {
+  if (probes == nullptr && schedule_.cluster.uptime == Duration::zero()) return End::settled;
+  const MonotonicTime aged(record_.setup_time + schedule_.cluster.uptime);
+  // The probe comes first, so that it also shows the harm that age alone does.
+  if (probes != nullptr && !probes->run_first()) return loop_.stop_reason();
+  const MonotonicTime start =
+      std::max<MonotonicTime>(aged, std::chrono::ceil<std::chrono::seconds>(kernel_.now()));
+  while (kernel_.next_event_at() < start) {
+    if (loop_.is_aborted()) return End::aborted;
+    if (!loop_.step_to_news(start - 1ns) && kernel_.next_event_at() < start && !loop_.step())
+      return loop_.bound();
+  }
+  start_timeline_at(start);
+  return End::settled;
+}
+
 void Playback::start_timeline_at(MonotonicTime time) {
+  record_.transitions.clear();  // An earlier call has been overtaken.
   record_.setup_time = time.time_since_epoch();
   const auto is_down = [](const auto& each) { return each.second.starts != 0 && !each.second.up; };
   const bool is_ready =

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/run/base/event_loop.hpp"
+#include "sim/run/timeline/probe_load.hpp"
 #include "sim/run/timeline/setup.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
@@ -24,8 +25,8 @@ class Playback {
         setup_(run.schedule, kernel, run.world) {}
 
   // Waits until the cluster is ready, and fires the steps. End::settled means that the timeline is
-  // over, or has given up waiting for a step.
-  [[nodiscard]] End run();
+  // over, or has given up waiting for a step. `probes` is null unless the run needs them.
+  [[nodiscard]] End run(ProbeLoad* probes);
 
   void on_control(std::uint64_t id) {
     setup_.is_under_way() ? setup_.on_control(id) : timeline_.on_control(id);
@@ -40,6 +41,7 @@ class Playback {
   [[nodiscard]] bool clients_are_up() const;
   [[nodiscard]] End set_up();
   [[nodiscard]] End await_start();
+  [[nodiscard]] End warm_up(ProbeLoad* probes);
   void start_timeline_at(MonotonicTime time);
   [[nodiscard]] End play();
 

@@ -9,6 +9,7 @@
 #include "model/roles.hpp"
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/probes.hpp"
 #include "sim/run/base/targets.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/system.hpp"
@@ -26,6 +27,13 @@ bool needs_running_target(const Step& step) {
          std::ranges::any_of(fault.claims, [](const Claim& claim) {
            return claim.hold == Hold::stills || claim.hold == Hold::cycles;
          });
+}
+
+// A probe avoids spare nodes. Waiting for them is a matter of luck, and no harm of the faults.
+std::vector<NodeId> nodes_that_do_not_run(const ClusterOptions& cluster, const World& world) {
+  std::vector<NodeId> out = nodes_that(cluster, &Role::serves);
+  const auto running = std::erase_if(out, [&](NodeId node) { return world.node(node).up; });
+  return running == 0 ? std::vector<NodeId>{} : out;
 }
 
 }  // namespace
@@ -356,7 +364,10 @@ void Timeline::submit(ClientId client, OperationRequest request) {
   if (is_via_role(request.via))
     request.via = node_in_role(request.via, request.key, world_, schedule_.cluster);
   if (request.via.is_none()) {
-    for (const NodeId node : absent_nodes()) request.absent.push_back(kernel_.address_of(node));
+    const bool is_of_probe = request.label == kFirstProbeLabel || request.label == kLaterProbeLabel;
+    for (const NodeId node :
+         is_of_probe ? nodes_that_do_not_run(schedule_.cluster, world_) : absent_nodes())
+      request.absent.push_back(kernel_.address_of(node));
   }
   client_program(kernel_, client).submit(std::move(request));
 }
@@ -365,6 +376,16 @@ void Timeline::submit_extra(const std::string& label, const action::Operate& rea
   const Step step{.label = label, .trigger = {}, .action = {}, .where = {}};
   for (const auto& [client, requests] : workload_.begin(step, read))
     submit(client, requests.front());
+}
+
+void Timeline::submit_extra(const Step& workload, ClientId client, std::uint64_t number,
+                            Duration pause) {
+  const auto& action = std::get<action::Workload>(workload.action);
+  const Load load(schedule_.seed, workload, action, kernel_.now());
+  const std::vector<NodeId> absent = nodes_that_do_not_run(schedule_.cluster, world_);
+  OperationRequest request = workload_.begin(load, action, client, number, absent).value();
+  request.pause = pause;
+  submit(client, std::move(request));
 }
 
 // A repair promises nothing to a read of its own instant. The event belongs to no step, and borrows
@@ -384,7 +405,23 @@ void Timeline::plan(std::size_t step, MonotonicTime at, Act act, std::uint64_t k
   control_at(at, step, ++steps_[step].acts_planned, key);
 }
 
+bool Timeline::is_out_for_good(NodeId node) const {
+  const Address host = kernel_.address_of(node);
+  const Address client = kernel_.address_of(ClientId(1));
+  const bool is_unreachable =
+      !kernel_.is_up(host) || kernel_.is_cut(client, host) || kernel_.is_cut(host, client);
+  for (std::size_t step = 0; step < steps_.size(); ++step) {
+    const State& state = steps_[step];
+    if (!state.injection.end || state.lasts || std::ranges::count(state.injection.nodes, node) == 0)
+      continue;
+    const FaultTraits traits = traits_of(schedule_.timeline[step]);
+    if (traits.is_outage && (is_unreachable || !traits.ended_by_heal)) return true;
+  }
+  return false;
+}
+
 void Timeline::operate(std::size_t step, const action::Operate& operate) {
+  if (operate.may_miss && is_out_for_good(operate.via)) return complete(step);
   const auto requests = workload_.begin(schedule_.timeline[step], operate, schedule_.preload);
   for (const auto& [client, its] : requests) steps_[step].operations_left += its.size();
   operations_open_ += steps_[step].operations_left;
@@ -448,6 +485,7 @@ void Timeline::count_down(const Operation& operation) {
     return;
   }
   const auto at = by_label_.find(operation.label);
+  if (at == by_label_.end() && is_probe(operation)) return workload_.observe(operation);
   CHECK_THAT(at != by_label_.end());
   State& state = steps_[at->second];
   state.last_invoked = std::max(state.last_invoked, operation.invoked);

@@ -96,6 +96,8 @@ class Timeline final : public Agenda {
   void give_up() { has_given_up_ = true; }
   // One operation that belongs to no step.
   void submit_extra(const std::string& label, const action::Operate& read);
+  // Likewise, the operation with that number of a workload that is not in the timeline.
+  void submit_extra(const Step& workload, ClientId client, std::uint64_t number, Duration pause);
   // What the fault of that step has done so far; 0 of one that touched nothing.
   [[nodiscard]] std::uint64_t done_by(std::size_t step) const;
   // For a step whose order the cluster has not carried out: what it waits for, as a clause. Empty
@@ -160,6 +162,7 @@ class Timeline final : public Agenda {
   [[nodiscard]] bool is_idle() const;
   [[nodiscard]] Moment moment_of(std::size_t step) const;
 
+  [[nodiscard]] bool is_out_for_good(NodeId node) const;
   void operate(std::size_t step, const action::Operate& operate);
   void begin_load(std::size_t step, const action::Workload& workload);
   void plan_next(std::size_t step, ClientId client, MonotonicTime ended);

@@ -12,6 +12,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/systems/builtin/long_run.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/run/timeline/probe_load.hpp"
 #include "sim/run/timeline/workload.hpp"
 #include "sim/run/validate/contradictions.hpp"
 #include "sim/run/validate/step_times.hpp"
@@ -40,6 +41,7 @@ class Checker {
     }
     for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) check_step(s);
     if (out_.empty()) check_restores();
+    if (out_.empty() && ProbeLoad::is_needed_by(schedule_)) check_probe();
     if (out_.empty()) out_ = contradictions_in(schedule_);
     return std::move(out_);
   }
@@ -101,6 +103,15 @@ class Checker {
     }
     for (const auto& [param, value] : params.all()) {
       if (!declared.contains(param)) complain(name + " has no parameter " + param);
+    }
+  }
+
+  void check_probe() {
+    if (schedule_.preload.scale > 1)
+      complain("a probe measures latency, which a scaled run does not", "set preload.scale to 1");
+    for (const Complaint& each : system_->complaints(ProbeLoad::example(schedule_))) {
+      complain("an invariant in `check` needs a probe that reads and writes, but " + each.what,
+               each.allowed);
     }
   }
 

@@ -1,12 +1,12 @@
 #include "sim/run/verdict/expectations.hpp"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "model/records/metrics.hpp"
+#include "model/text/amounts.hpp"
 #include "model/text/listing.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -19,20 +19,10 @@ std::string quantity(const std::string& name, std::int64_t value) {
   return is_duration(name) ? to_text(Duration(value)) : std::to_string(value);
 }
 
-// With at most one decimal: `673.9ms`, `1.5 MiB`.
 std::string readable_quantity(const std::string& name, std::int64_t value) {
-  const bool is_time = is_duration(name);
-  if (is_time ? value % 1'000'000'000 == 0 : unit_of(name) != MetricUnit::bytes)
-    return quantity(name, value);
-  const auto units =
-      is_time ? std::array{"ns", "us", "ms", "s"} : std::array{" B", " KiB", " MiB", " GiB"};
-  const std::int64_t base = is_time ? 1000 : 1024;
-  std::int64_t scale = 1;
-  std::size_t unit = 0;
-  for (; unit + 1 < units.size() && value / scale >= base; ++unit) scale *= base;
-  const std::int64_t tenths = value % scale * 10 / scale;
-  return std::to_string(value / scale) + (tenths == 0 ? "" : "." + std::to_string(tenths)) +
-         units[unit];
+  if (is_duration(name)) return rounded_duration(Duration(value));
+  if (unit_of(name) != MetricUnit::bytes || value < 0) return quantity(name, value);
+  return rounded_size(static_cast<std::uint64_t>(value));
 }
 
 // Counts only grow, but the state of the stores can still improve.

@@ -124,6 +124,9 @@ const std::vector<Field>& fields() {
             "have not joined or have left. "
             "`replication`, `scale-out` and `scale-in` imply it",
             kSubject),
+      FIELD("cluster.uptime", cluster.uptime,
+            "The cluster runs for this long before the timeline starts, and `at` counts from then",
+            {.most = Duration(24h * 365).count(), .traits = Field::kOfWorkload}),
       FIELD("cluster.clients", cluster.clients, "Number of clients, named client-1 to client-N",
             {.least = 1, .most = 100'000, .traits = Field::kOfWorkload}),
       FIELD("cluster.partitions", node.partitioning.partitions,

@@ -63,6 +63,9 @@ const Form<Operate> ScheduleReader::kOperate = {
      "`follower` when the step starts",
      via<Operate>, from<&Operate::via>},
     member<&Operate::direct>("direct", "flag", "Read the local store of `via` only"),
+    member<&Operate::may_miss>("may-miss", "flag",
+                               "Skip the step if the node `via` is down, paused or cut off from "
+                               "client-1 by a fault without `for`"),
     {"client", "client", "The client that performs all operations", into<&Operate::client>},
     {"clients", "integer", "Divide the keys among client-1 to client-N", by<&Self::read_clients>,
      from<&Operate::clients>},
@@ -71,7 +74,8 @@ const Form<Operate> ScheduleReader::kOperate = {
      operand_tree<true>},
     {"element", "string", "Set element; required by `discard`", by<&Self::read_element>,
      operand_tree<false>},
-    {"value-size", "size", "Pad each written value to this size (default: `preload.value-size`)",
+    {"value-size", "size",
+     "Only for `write`: pad each value to this size (default: `preload.value-size`)",
      [](Self& self, const Entry& entry, Operate& out) {
        const auto size = self.read_as<Size>(entry.value, entry.key, ParamType::size);
        // No value is shorter than its name, so one byte means the same as no padding.
@@ -122,6 +126,8 @@ Operate ScheduleReader::read_operate(const Entry& entry, OperationKind kind) {
   if (keys == nullptr) {
     problems_.add(entry.mark, "`" + entry.key + "` needs `keys`, such as key-1..key-100");
   }
+  if (out.may_miss && (out.via.is_none() || is_via_role(out.via)))
+    problems_.add(entry.mark, "`may-miss` needs a node in `via`, such as node-3");
   if (out.direct && kind != OperationKind::read) {
     problems_.add(entry.mark, "`direct` applies only to reads: a write goes through a coordinator");
   } else if (out.direct && entry.value.find("via") == nullptr) {

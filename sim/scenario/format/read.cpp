@@ -325,6 +325,7 @@ void ScheduleReader::read_sync(const Tree& sync) {
 void ScheduleReader::read_check(const Tree& list) {
   Tree names = make_list({}, list.mark);
   for (const Tree& item : one_or_many(list)) {
+    if (list.is_list() && item.is_scalar() && item.text == "none") continue;  // for a `pick`
     if (!item.is_map() || item.entries.size() != 1 || is_pick(item)) {
       names.items.push_back(item);
       continue;

@@ -269,8 +269,9 @@ Json check(const Vocabulary& vocabulary) {
     if (needs) ways.push_back(schema::of(plugin.params.front()));
     invariants.emplace_back(plugin.name, described(any_of(std::move(ways)), plugin.help));
   }
-  return one_or_list(any_of(
-      {one_of(invariant_names(vocabulary)), schema::map_of(std::move(invariants), {}, "check")}));
+  const Json pick = schema::map_of({{"pick", {{"type", "array"}}}}, {"pick"});
+  return one_or_list(any_of({one_of(invariant_names(vocabulary)), pick,
+                             schema::map_of(std::move(invariants), {}, "check")}));
 }
 
 Json expect(const Vocabulary& vocabulary, Types& types) {

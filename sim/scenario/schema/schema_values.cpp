@@ -140,6 +140,8 @@ Json of(const ParamSpec& spec) {
   if (spec.fallback == "none" && spec.type != ParamType::choice) {
     out = any_of({std::move(out), {{"const", "none"}}});
   }
+  if (spec.fallback == "any" && spec.type == ParamType::integer)
+    out = any_of({std::move(out), {{"const", "any"}}});
   if (!spec.fallback.empty()) help += " (default: " + std::string(spec.fallback) + ")";
   return described(std::move(out), help);
 }

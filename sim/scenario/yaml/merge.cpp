@@ -272,7 +272,7 @@ void unset(Tree& file, const std::vector<std::string>& path, const Mark& mark, P
   problems.add(mark, "the scenario has no such setting to remove");
 }
 
-// sync.MECHANISM.rest, check.INVARIANT.rest
+// sync.MECHANISM.rest, check.INVARIANT.rest, and check.INVARIANT, which also adds the invariant.
 void override_plugin(Tree& file, const std::vector<std::string>& path, Tree value,
                      const Vocabulary& vocabulary, Problems& problems) {
   const bool is_sync = is_one_of(path[0], {"sync"});
@@ -292,6 +292,11 @@ void override_plugin(Tree& file, const std::vector<std::string>& path, Tree valu
         spec->params.front().fallback.empty())
       entry.value = make_map(std::string(spec->params.front().name), entry.mark, entry.value);
     entry.value = merge_maps(entry.value, nested(path, 2, std::move(value)));
+    file.set(section, std::move(all));
+    return;
+  }
+  if (!is_sync && path.size() == 2) {
+    all.items.push_back(nested(path, 1, std::move(value)));
     file.set(section, std::move(all));
     return;
   }
@@ -443,7 +448,8 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
     override_step(file, path, *std::move(value), vocabulary, problems);
   } else if (path.size() >= 3 && is_one_of(path[0], {"incidents"})) {
     override_incident(file, path, *std::move(value), vocabulary, problems);
-  } else if (path.size() >= 3 && is_one_of(path[0], {"sync", "check"})) {
+  } else if ((path.size() >= 3 && is_one_of(path[0], {"sync"})) ||
+             (path.size() >= 2 && is_one_of(path[0], {"check"}))) {
     override_plugin(file, path, *std::move(value), vocabulary, problems);
   } else if (is_one_of(path[0], {"extends", "format"})) {
     problems.add(value->mark, "`" + path[0] + "` cannot be set");

@@ -90,9 +90,15 @@ std::optional<Countable> parse_range(std::string_view text) {
 using Choose =
     std::function<std::uint64_t(const std::string& path, std::uint64_t count, bool is_list)>;
 
+// An item of `check` can be a map, which is an invariant with its parameters.
+bool is_invariant(std::string_view path) {
+  constexpr std::string_view kList = "check.";
+  return path.starts_with(kList) && parse_integer(path.substr(kList.size())).has_value();
+}
+
 void resolve(Tree& tree, const std::string& path, const Choose& choose, Problems& problems) {
   if (is_pick(tree)) {
-    const auto choice = alternatives_of(tree.entries[0].value, false, problems);
+    const auto choice = alternatives_of(tree.entries[0].value, false, problems, is_invariant(path));
     if (!choice) return;
     Tree chosen = choice->at(choose(path, choice->count, choice->is_list));
     tree = std::move(chosen);
@@ -122,9 +128,11 @@ void resolve(Tree& tree, const std::string& path, const Choose& choose, Problems
 
 }  // namespace
 
-std::optional<Alternatives> alternatives_of(const Tree& what, bool lists, Problems& problems) {
-  const bool items = std::ranges::all_of(
-      what.items, [&](const Tree& item) { return item.is_scalar() || (lists && item.is_list()); });
+std::optional<Alternatives> alternatives_of(const Tree& what, bool lists, Problems& problems,
+                                            bool maps) {
+  const bool items = std::ranges::all_of(what.items, [&](const Tree& item) {
+    return item.is_scalar() || (lists && item.is_list()) || (maps && item.is_map());
+  });
   if (what.is_list() && !what.items.empty() && items) {
     return Alternatives{
         .count = what.items.size(), .is_list = true, .at = [all = what.items](std::uint64_t i) {

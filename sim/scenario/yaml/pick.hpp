@@ -21,7 +21,7 @@ struct Alternatives {
 // Of what stands behind `pick`; `lists`: alternatives may be lists themselves. None when it is
 // neither a range nor a list, or the wrong way round: then that was complained about.
 [[nodiscard]] std::optional<Alternatives> alternatives_of(const Tree& what, bool lists,
-                                                          Problems& problems);
+                                                          Problems& problems, bool maps = false);
 // Whether a text is a range of values that can be drawn from: 10s..60s, 1%..5%.
 [[nodiscard]] bool is_range(std::string_view text);
 

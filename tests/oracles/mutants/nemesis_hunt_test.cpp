@@ -86,16 +86,19 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
   // Some three times what the first stretch of seeds took when the scenario was made: whoever
   // weakens the search by more than that is told.
   const std::map<std::string, std::uint64_t> budgets = {
+      {"client-backoff-stays", 5},
       {"client-drops-reply", 3},
       {"cluster-apply-twice", 10},
       {"cluster-drained-node-returns", 10},
       {"cluster-failures-never-reset", 30},
       {"cluster-rebalance-lost", 10},
+      {"delta-copy-not-saved", 5},
       {"delta-gap-ignored", 3},
       {"delta-id-survives-restart", 60},
       {"delta-position-before-data", 10},
       {"phi-echo-is-heartbeat", 5},
       {"primary-answer-without-epoch", 5},
+      {"primary-buffer-ignored", 5},
       {"primary-join-by-watermark", 140},
       {"primary-last-replica-standing", 5},
       {"primary-no-epochs", 5},
@@ -136,10 +139,12 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
       {"swim-stale-alive", 20},
       {"sync-blind-hook", 5},
       {"sync-blind-merge", 10},
+      {"sync-equal-keys-fetched", 5},
       {"sync-hint-not-durable", 10},
       {"sync-no-tombstones", 5},
       {"sync-repair-before-delete", 30},
       {"sync-repair-not-awaited", 20},
+      {"sync-repair-skips-deletes", 20},
       {"sync-stale-tree", 8},
       {"sync-tombstone-early", 6},
       {"versions-actor-explosion", 1},
@@ -197,6 +202,13 @@ TEST_CASE("without a bug the scenarios of decisions, availability and growth bre
   for (const char* const file : {"groups-broken-snapshot", "groups-dead-successor", "groups-joint",
                                  "groups-late-majority", "groups-long-outage", "light-loss",
                                  "primary-admissions", "store-restarts", "sync-collections"}) {
+    check_survives(file, 20);
+  }
+}
+
+TEST_CASE("without a bug the scenarios of waste and lasting harm break nothing") {
+  for (const char* const file :
+       {"client-backoff", "delta-copies", "primary-copies", "sync-leaves", "sync-read-deletes"}) {
     check_survives(file, 20);
   }
 }

@@ -27,5 +27,6 @@ nemesis:
     loss: { every: 200ms..1s, for: 500ms..2s, share: 5%..30% }
     blink: { fault: crash-loop, every: 2s..6s, for: 200ms..600ms, target: random, down: 1ms..20ms, up: 300ms..1s }
     lost-replies: { fault: loss, every: 2s..6s, for: 200ms..1s, share: 50%..100%, from: nodes, to: clients, one-way: true }
-check: [linearizable, acknowledged-writes-survive, majority-serves: { within: 5s }]
-expect: { vacuous: [majority-serves] } # in the seeds without a lasting fault
+check: [linearizable, acknowledged-writes-survive, majority-serves: { within: 5s }, returns-to-normal]
+# The first of these needs a seed with a lasting fault, and the second one without.
+expect: { vacuous: [majority-serves, returns-to-normal] }

@@ -10,6 +10,7 @@ class MonotonicReads final : public SessionReads {
     return sessions.seen_before(read);
   }
   std::string how() const override { return "had been returned to it"; }
+  std::string_view name() const override { return "monotonic-reads"; }
   std::string why_vacuous() const override {
     return "no session read a key of which it had already seen a version";
   }
@@ -26,7 +27,8 @@ class MonotonicReads final : public SessionReads {
                 "client: { write: quorum, read: quorum }\n"
                 "check: [monotonic-reads]",
      .blind_spot = "a session that keeps reading the same stale value, or that reads an older one "
-                   "than another session did"});
+                   "than another session did"},
+    false, {}, {.yields_to_expected = true});
 
 }  // namespace
 

@@ -26,7 +26,8 @@ class MonotonicWrites final : public SessionOrder {
     {.example = "versions: hlc\n"
                 "client: { write: quorum, read: quorum }\n"
                 "check: [monotonic-writes]",
-     .blind_spot = "the order of writes to different keys, or of writes from different sessions"});
+     .blind_spot = "the order of writes to different keys, or of writes from different sessions"},
+    false, {}, {.yields_to_expected = true});
 
 }  // namespace
 

@@ -10,6 +10,7 @@ class ReadYourWrites final : public SessionReads {
     return sessions.written_before(read);
   }
   std::string how() const override { return "had been acknowledged to it"; }
+  std::string_view name() const override { return "read-your-writes"; }
   std::string why_vacuous() const override { return "no session read a key that it had written"; }
 };
 
@@ -24,7 +25,8 @@ class ReadYourWrites final : public SessionReads {
                 "client: { write: quorum, read: quorum }\n"
                 "check: [read-your-writes]",
      .blind_spot = "reads that miss the writes of another session, including the same client's "
-                   "writes before a timeout"});
+                   "writes before a timeout"},
+    false, {}, {.yields_to_expected = true});
 
 }  // namespace
 

@@ -37,7 +37,8 @@ class WritesFollowReads final : public SessionOrder {
     {.example = "versions: dvv\n"
                 "check: [writes-follow-reads]",
      .blind_spot =
-         "dependencies between different keys, so it does not establish causal consistency"});
+         "dependencies between different keys, so it does not establish causal consistency"},
+    false, {}, {.yields_to_expected = true});
 
 }  // namespace
 

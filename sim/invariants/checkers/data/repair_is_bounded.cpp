@@ -1,25 +1,36 @@
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
+#include "sim/invariants/checkers/data/repair_is_bounded/waste.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/machines.hpp"
 
 namespace rejoin::sim::invariants::repair_is_bounded {
 
 namespace {
 
+constexpr FactSet kOfIdleTime =
+    fact_set<fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed, fact::RecordWritten,
+             fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
+             fact::FaultInjected, fact::FaultEnded, fact::MembersApplied, fact::MapApplied,
+             fact::OperationInvoked, fact::OperationReturned>();
+
 class RepairIsBounded final : public Invariant {
  public:
   explicit RepairIsBounded(const Params& params)
-      : Invariant(fact_set<fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed,
-                           fact::RecordWritten, fact::ProcessStarted, fact::ProcessCrashed,
-                           fact::ProcessHalted, fact::DiskWiped, fact::FaultInjected,
-                           fact::FaultEnded, fact::MembersApplied, fact::MapApplied,
-                           fact::OperationInvoked, fact::OperationReturned>()),
+      : Invariant(Waste::from(params) ? kOfIdleTime | Waste::kFacts : kOfIdleTime),
         rounds_(static_cast<std::uint64_t>(params.get<std::int64_t>("rounds"))),
-        longest_(params.get<Duration>("longest")) {}
+        longest_(params.get<Duration>("longest")),
+        waste_(Waste::from(params)) {}
 
-  void before(const FactEvent& event, const World& /*world*/) override {
+  void before(const FactEvent& event, const World& world) override {
+    if (waste_ && Waste::kFacts.contains(event.fact.index())) {
+      if (auto finding = waste_->absorb(event, world, aftermath()))
+        report(event, *std::move(finding));
+    }
+    if (!kOfIdleTime.contains(event.fact.index())) return;
     const NodeId node = event.source.node;
     if (const auto* started = std::get_if<fact::RepairStarted>(&event.fact)) {
       ++repairs_;
@@ -49,7 +60,7 @@ class RepairIsBounded final : public Invariant {
   }
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
-    for (std::uint64_t n = 0; n < repairs_; ++n) count_judgement();
+    count_judgement(repairs_ + (waste_ ? waste_->checked() : 0));
     for (const auto& [what, started] : under_way_) {
       const MonotonicTime since = std::max(started, disturbed_);
       if (at - since < longest_) continue;
@@ -70,7 +81,8 @@ class RepairIsBounded final : public Invariant {
                             .add("partition", partition.value)
                             .add("started", started)
                             .add("quiet_since", disturbed_)
-                            .take()});
+                            .take(),
+              .excuse = why_blocked(world, partition)});
     }
     for (const auto& [where, versions] : stored_) judge(world, at, event, where, versions);
     for (const auto& [where, moved] : moved_) judge(at, event, where, moved);
@@ -80,6 +92,20 @@ class RepairIsBounded final : public Invariant {
   [[nodiscard]] std::string why_vacuous() const override { return "no node started a repair"; }
 
  private:
+  // A follower cannot catch up in a partition that has lost its leader for good, and a move cannot
+  // finish without its source.
+  [[nodiscard]] const Excuse* why_blocked(const World& world, PartitionId partition) const {
+    const Machines* const machines = aftermath().machines;
+    if (machines == nullptr) return nullptr;
+    for (const Excuse* const each :
+         {machines->time_to_lead(std::nullopt).excuse, machines->time_to_lead(partition).excuse}) {
+      if (each == &excuse::kNoMajority || each == &excuse::kNoCandidate) return each;
+    }
+    const Move* const move = world.map().move_of(partition);
+    const bool lost_source = move != nullptr && !move->from.is_none() && !world.node(move->from).up;
+    return lost_source ? &excuse::kPartitionMoving : nullptr;
+  }
+
   struct Stored {
     std::uint64_t times = 0;
     MonotonicTime last{};
@@ -167,6 +193,7 @@ class RepairIsBounded final : public Invariant {
 
   std::uint64_t rounds_;
   Duration longest_;
+  std::optional<Waste> waste_;
   std::uint64_t repairs_ = 0;
   MonotonicTime disturbed_{};  // by anything but reads and repairs, last
   std::map<std::pair<NodeId, PartitionId>, MonotonicTime> under_way_;  // since when
@@ -174,30 +201,39 @@ class RepairIsBounded final : public Invariant {
   std::map<std::pair<NodeId, PartitionId>, Moved> moved_;              // since then
 };
 
+std::vector<ParamSpec> params() {
+  std::vector<ParamSpec> out = {
+      {.name = "rounds",
+       .type = ParamType::integer,
+       .unit = "times",
+       .fallback = "3",
+       .help = "maximum repairs on a node that store the same version or change nothing",
+       .choices = {}},
+      param_spec("longest", ParamType::duration, "10s",
+                 "maximum duration of a repair once the cluster is idle")};
+  for (ParamSpec& each : Waste::params()) out.push_back(std::move(each));
+  return out;
+}
+
 [[maybe_unused]] const bool registered = register_invariant<RepairIsBounded>(
-    "repair-is-bounded", "repairs finish once nothing else changes",
+    "repair-is-bounded", "repairs finish once nothing else changes, and waste no more than allowed",
     "Checked at the end of the run, for the period after the last write, fault, process start or "
     "stop, and change of members or map. In that period no repair may run for longer than "
     "`longest`. Repairs on one node may store the same version of a key at most `rounds` times, "
     "and may fetch records of a partition without changing anything at most `rounds` times. The "
     "number of versions is finite, so repairs that change data forever must repeat one. Periodic "
     "comparisons that find no difference are always allowed. Repairs that keep failing are not "
-    "checked, because the run does not record whether a source was reachable.",
+    "checked, because the run does not record whether a source was reachable. The limits "
+    "`known-records`, `repeats` and `slowdown` are off by default. They hold for the whole run, "
+    "for "
+    "each message whose sender and receiver are not affected by a fault.",
     {.example = "versions: hlc\n"
                 "sync: merkle\n"
                 "check:\n"
                 "  - repair-is-bounded: { longest: 30s }",
-     .blind_spot = "repairs that never start or keep failing, or their cost while writes and "
-                   "faults continue"},
-    true,
-    {{.name = "rounds",
-      .type = ParamType::integer,
-      .unit = "times",
-      .fallback = "3",
-      .help = "maximum repairs on a node that store the same version or change nothing",
-      .choices = {}},
-     param_spec("longest", ParamType::duration, "10s",
-                "maximum duration of a repair once the cluster is idle")});
+     .blind_spot = "repairs that never start or keep failing, the cost of comparing replicas, or "
+                   "the cost of read repair"},
+    true, params());
 
 }  // namespace
 

@@ -70,7 +70,8 @@ struct OpenOperation {
   std::size_t tries_at_core = 0;
   TimeBound bound{};
   const Excuse* first_excuse = nullptr;
-  Stall* stall = nullptr;  // null while its waiting does not count
+  Stall* stall = nullptr;      // null while its waiting does not count
+  Service* service = nullptr;  // null until it has been looked up
 };
 
 class MajorityServes final : public Invariant, private ClientWatcher {
@@ -145,6 +146,11 @@ class MajorityServes final : public Invariant, private ClientWatcher {
     return services_[{shard_of(operation), operation.kind}];
   }
 
+  Service& service_of(OpenOperation& open) {
+    if (open.service == nullptr) open.service = &service_of(open.operation);
+    return *open.service;
+  }
+
   Stall& stall_of(Service& service, const Excuse* excuse) const {
     Stall& stall = service.stalls[excuse == nullptr ? "" : excuse->code];
     stall.counted_until = std::max(stall.counted_until, start_of(core_));
@@ -216,7 +222,7 @@ class MajorityServes final : public Invariant, private ClientWatcher {
       late_excuse_ = open.first_excuse;
     if (!operation.returned || operation.result == ResultKind::unavailable)
       return on_failure(open, operation);
-    for (Service* const service : {&service_of(operation), &all_shards_[operation.kind]}) {
+    for (Service* const service : {&service_of(open), &all_shards_[operation.kind]}) {
       service->last_success = now_.at;
       for (auto& [code, stall] : service->stalls) close(stall, now_.at);
     }
@@ -246,7 +252,7 @@ class MajorityServes final : public Invariant, private ClientWatcher {
     // a node, unless the step names one.
     const NodeId via = open.operation.via;
     if (is_built_in() ? !via.is_none() && is_outsider(via) : is_outsider(open.target)) return;
-    Service& service = service_of(open.operation);
+    Service& service = service_of(open);
     // This excuses only the wait, so case 2 still finds a system that never serves.
     if (bound && core_.is_before_faults && service.last_success == MonotonicTime{})
       open.bound.excuse = &excuse::kStartingUp;
@@ -275,7 +281,10 @@ class MajorityServes final : public Invariant, private ClientWatcher {
   }
 
   void close_all(MonotonicTime at) {
-    for (auto& [id, open] : open_) stop_waiting(open, at);
+    for (auto& [id, open] : open_) {
+      stop_waiting(open, at);
+      open.service = nullptr;
+    }
     for (auto& [name, service] : services_) {
       for (auto& [code, stall] : service.stalls) close(stall, at);
     }

@@ -40,14 +40,15 @@ class AssertionsHold final : public Invariant {
     const FactSource& source = event.source;
     const std::string host = source.node.is_none() ? to_name(source.client) : to_name(source.node);
     Evidence evidence;
+    const std::string& details = assertion.values.empty() ? assertion.details : assertion.values;
     evidence.add_item({.at = event.at, .node = source.node}, host,
-                      assertion.details.empty() ? "reported it without details"
-                                                : "details: " + assertion.details);
+                      details.empty() ? "reported it without details" : "details: " + details);
     report_another(
         event,
         {.node = source.node,
          .says = "the assertion " + name + " failed on " + host +
-                 (assertion.where.empty() ? "" : ", at " + assertion.where),
+                 (assertion.where.empty() ? "" : ", at " + assertion.where) +
+                 (assertion.values.empty() ? "" : ", with " + assertion.values),
          .evidence = evidence.lines(),
          .code = code_of(assertion),
          .fields =

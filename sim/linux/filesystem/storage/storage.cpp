@@ -170,6 +170,7 @@ void Storage::note_opened(const StoredFile& file) {
 }
 
 bool Storage::read_from_disk(const StoredFile& file, std::uint64_t offset, std::string& data) {
+  hardware_.disk().count_read(data.size());
   if (data.empty() || !hardware_.disk().has_troubles()) return true;
   // The first run of clean pages stands for all of them.
   const std::uint64_t end = offset + data.size();

@@ -10,6 +10,7 @@
 #include "protocols/sync/tombstones.hpp"
 #include "protocols/sync/transfer/compare_messages.hpp"
 #include "sim/invariants/raft_shadow.hpp"
+#include "sim/run/systems/builtin/repair_pieces.hpp"
 
 namespace rejoin::sim {
 
@@ -124,6 +125,19 @@ Ledger RepairLedger::data_in(const Frame& frame, Address from, NodeId to) {
     spec->visit_records(frame.body, add);
   }
   return out;
+}
+
+std::pair<NodeId, std::vector<fact::RepairSent>> RepairLedger::facts_of(Address from, Address to,
+                                                                        ByteView message,
+                                                                        std::uint64_t bytes) const {
+  const std::optional<Frame> frame = decode_frame(message);
+  const NodeId sender = node_at(from);
+  const NodeId receiver = node_at(to);
+  if (!frame || sender.is_none() || receiver.is_none()) return {};
+  std::vector<fact::RepairSent> out = pieces_of(*frame, run_.world.partition_count());
+  for (fact::RepairSent& each : out) each.to = receiver;
+  out.front().bytes = bytes;
+  return {sender, std::move(out)};
 }
 
 void RepairLedger::on_sent(Address from, Address to, ByteView message, const Tag& tag,

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "model/records/ledger.hpp"
 #include "sim/run/base/observer.hpp"
@@ -18,6 +19,9 @@ class RepairLedger {
 
   // `bytes` is the size of the message at full scale.
   void on_sent(Address from, Address to, ByteView message, const Tag& tag, std::uint64_t bytes);
+  // Returns what checkers are told of the message, and its sender. It changes no sum.
+  [[nodiscard]] std::pair<NodeId, std::vector<fact::RepairSent>> facts_of(
+      Address from, Address to, ByteView message, std::uint64_t bytes) const;
   // After a restart, the node may need a record again that it has been sent before.
   void on_started(NodeId node) { senders_.erase(node); }
   [[nodiscard]] const Ledger& sums() const { return sums_; }

@@ -40,5 +40,6 @@ nemesis:
 limits: { audit: true, spot-reads: true }
 # Under clock skew, last-write-wins loses writes with any strategy, and `repairs-complete` allows for
 # that. The strategy's guarantees, such as no-stale-read-after-repair, are checked where they apply.
-check: [repairs-complete, majority-serves, storage-is-bounded]
-expect: { vacuous: [majority-serves] } # in the seeds without a lasting fault
+check: [repairs-complete, majority-serves, storage-is-bounded, returns-to-normal]
+# The first of these needs a seed with a lasting fault, and the second one without.
+expect: { vacuous: [majority-serves, returns-to-normal] }
