@@ -100,7 +100,7 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
     search_reports availability
     rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
-    procedures write_fates fault_ends first_screen omissions absent_replicas one_cause)
+    procedures write_fates fault_ends first_screen omissions absent_replicas one_cause lasting_harm)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
@@ -241,6 +241,8 @@ if(REJOIN_REAL)
   endforeach()
   rejoin_test("e2e/servers: outages of external systems" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
+  rejoin_test("e2e/servers: lasting harm to external systems" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/lasting_harm.py ${rejoin})
   rejoin_test("e2e/servers: the example drivers name what they cannot do" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/drivers.py ${rejoin} Causes)
   rejoin_test("e2e/servers: the SQL driver serves the models" TIER extended TARGETS rejoin

@@ -180,6 +180,8 @@ class Invariant {
   // Without an arbiter, only the checker's own excuses apply.
   using Arbiter = std::function<Ruling(const Subject& subject, const std::string& premise)>;
   void set_arbiter(Arbiter arbiter) { arbiter_ = std::move(arbiter); }
+  // A probe is checked too, but must not hide that the scenario itself gives nothing to check.
+  void set_counting(bool is_counting) { is_counting_ = is_counting; }
   // Calls at_end. With an excuse, nothing that it checks or finds counts.
   void finish(const World& world, FactTime end, const Excuse* excuse);
   [[nodiscard]] const std::vector<Violation>& excused() const { return excused_; }
@@ -203,7 +205,12 @@ class Invariant {
   [[nodiscard]] const Violation& rest() const { return rest_; }
 
  protected:
-  void count_judgement(std::uint64_t count = 1) { judged_ += final_excuse_ == nullptr ? count : 0; }
+  void count_judgement(std::uint64_t count = 1) {
+    judged_ += is_counting_ && final_excuse_ == nullptr ? count : 0;
+  }
+  [[nodiscard]] bool is_only_probed(const Key& key) const {
+    return aftermath_.probes != nullptr && is_probe_key(key);
+  }
   // For a checker that sums up several subjects in one finding.
   [[nodiscard]] Ruling rule(const Subject& subject, const std::string& premise = {}) const {
     return arbiter_ ? arbiter_(subject, premise) : Ruling{};
@@ -237,6 +244,7 @@ class Invariant {
   FactSet interests_;
   bool sees_twins_;
   std::uint64_t judged_ = 0;
+  bool is_counting_ = true;
   std::uint64_t suppressed_ = 0;
   std::vector<Violation> violations_;
   std::size_t noted_ = 0;

@@ -95,6 +95,8 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
   }
   const auto* const returned = std::get_if<fact::OperationReturned>(&told);
   read_ = is_return && is_answered_read(returned->operation) ? &returned->operation : nullptr;
+  const bool is_of_probe =
+      aftermath_.probes != nullptr && is_return && is_probe(returned->operation);
   const FactEvent shown{at, event, source, fact, told};
   const bool is_hidden =
       world_.clusters().is_foreign(source.node) && !Clusters::kOfMachine.contains(fact.index());
@@ -103,6 +105,7 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
   };
   for (Invariant* invariant : interested) {
     if (!sees(invariant)) continue;
+    invariant->set_counting(!is_of_probe);
     invariant->before(shown, world_);
     invariant->note_roles(world_);
   }
@@ -110,6 +113,7 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
   for (Invariant* invariant : interested) {
     if (!sees(invariant)) continue;
     invariant->after(shown, world_);
+    invariant->set_counting(true);
     invariant->note_roles(world_);
   }
   read_ = nullptr;
@@ -155,12 +159,32 @@ void Judges::at_end(MonotonicTime at, std::uint64_t event, const Aftermath& afte
   CHECK_THAT(!ended_);
   ended_ = true;
   inform(aftermath);
-  const bool can_elect = world_.voters().lost_majority().empty();
   for (const Judge& judge : judges_) {
-    if (judge.is_retired) continue;
-    const bool is_hopeless = !can_elect && judge.invariant->needs_leader();
-    judge.invariant->finish(world_, {at, event}, is_hopeless ? &excuse::kMajorityLost : nullptr);
+    if (!judge.is_retired) finish(judge, {at, event});
   }
+}
+
+bool Judges::end_before_probes(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath) {
+  constexpr FactSet kOfPrograms = fact_set<fact::ProgramFailed, fact::Asserted>();
+  inform(aftermath);
+  bool has_found = false;
+  for (Judge& judge : judges_) {
+    const Invariant& invariant = *judge.invariant;
+    const bool needs_probes = judge.spec != nullptr && judge.spec->traits.needs_probes;
+    if (judge.is_retired || needs_probes || (invariant.interests() & kOfPrograms) != 0) continue;
+    const std::size_t before = invariant.violations().size();
+    finish(judge, {at, event});
+    judge.is_retired = true;
+    has_found = has_found || invariant.violations().size() != before;
+  }
+  index_interests();
+  return has_found;
+}
+
+void Judges::finish(const Judge& judge, FactTime end) {
+  const bool is_hopeless =
+      judge.invariant->needs_leader() && !world_.voters().lost_majority().empty();
+  judge.invariant->finish(world_, end, is_hopeless ? &excuse::kMajorityLost : nullptr);
 }
 
 std::vector<Violation> Judges::violations() const {

@@ -59,6 +59,10 @@ class Judges {
   using Arbiter = std::function<Ruling(const std::string& invariant, const Subject& subject,
                                        const std::string& premise, const Operation* read)>;
   void set_arbiter(Arbiter arbiter);
+  // Ends the checks that a later probe would disturb or give more time: all but those that need it,
+  // and those of failed programs and assertions. Returns whether that found a violation.
+  [[nodiscard]] bool end_before_probes(MonotonicTime at, std::uint64_t event,
+                                       const Aftermath& aftermath);
   // Once, when the run has settled; no fact may follow.
   void at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath = {});
 
@@ -84,13 +88,14 @@ class Judges {
     std::unique_ptr<Invariant> invariant;
     const InvariantSpec* spec = nullptr;  // null for a workload's
     Params params{};
-    bool is_retired = false;  // it checked an earlier cluster
+    bool is_retired = false;  // it checked an earlier cluster, or has ended before the probes
   };
 
   const Fact& judge(MonotonicTime at, std::uint64_t event, const FactSource& source,
                     const Fact& told);
   void index_interests();
   void begin_anew();
+  void finish(const Judge& judge, FactTime end);
   void connect(Judge& judge);
   [[nodiscard]] std::optional<Fact> corrected(const Fact& told) const;
 

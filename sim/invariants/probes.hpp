@@ -2,8 +2,11 @@
 // `needs_probes`. See sim/run/timeline/probe_load.hpp for the workload.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <functional>
+#include <string_view>
 #include <vector>
 
 #include "model/history.hpp"
@@ -18,6 +21,17 @@ inline constexpr const char* kLaterProbeLabel = "later probe";
 
 [[nodiscard]] inline bool is_probe(const Operation& operation) {
   return operation.label == kFirstProbeLabel || operation.label == kLaterProbeLabel;
+}
+
+inline constexpr std::uint64_t kProbeOperations = 48;
+
+// Some systems need keys of the usual form.
+inline constexpr std::array<std::string_view, 8> kProbeKeys = {
+    "key-900001", "key-900002", "key-900003", "key-900004",
+    "key-900005", "key-900006", "key-900007", "key-900008"};
+
+[[nodiscard]] inline bool is_probe_key(std::string_view key) {
+  return std::ranges::count(kProbeKeys, key) != 0;
 }
 
 struct Probe {

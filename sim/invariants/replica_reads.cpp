@@ -151,7 +151,7 @@ void ReplicaInvariant::check_reads_keep_writes(const World& world, FactTime now)
   const ReplicaReads& all = *aftermath().replica_reads;
   for (const auto& [key, reads] : all.by_key) {
     if (world.history_of(key)->acknowledged.empty()) continue;
-    count_judgement();
+    count_judgement(is_only_probed(key) ? 0 : 1);
     const KeyState state = state_of_key(key, reads, all.census, world);
     if (state.best != nullptr) continue;
     if (state.fate.state == WriteFate::State::lost) {

@@ -88,8 +88,6 @@ void WorkloadChecker::after(const FactEvent& event, const World& /*world*/) {
                                    ? returned->operation
                                    : std::get<fact::OperationInvoked>(event.fact).operation;
   if (history::workload_of(operation) != use_.workload->name) return;
-  // A model's final operations must be the last that it sees.
-  if (operation.label == kLaterProbeLabel) return;
   std::string problem;
   history::Op op = history::op_of(operation, &problem);
   if (returned == nullptr) {

@@ -177,7 +177,7 @@ void TraceFilter::Known::add(const Schedule& schedule) {
     if (workload != nullptr) keys.insert(workload->keys.begin(), workload->keys.end());
   }
   if (sim::ProbeLoad::is_needed_by(schedule)) {
-    for (Key& key : sim::ProbeLoad::keys()) keys.insert(std::move(key));
+    for (const std::string_view key : sim::kProbeKeys) keys.emplace(key);
   }
 }
 

@@ -83,8 +83,7 @@ bool FinalReads::retry(const Advance& advance, const Answered& answered) {
   constexpr int kTimeoutsMax = 3;
   std::deque<Operation> open;
   for (const auto& [key, read] : last_) {
-    if (!is_answered_read(read) && (steps_.contains(read.label) || is_probe(read)))
-      open.push_back(read);
+    if (!is_answered_read(read) && steps_.contains(read.label)) open.push_back(read);
   }
   const MonotonicTime deadline = kernel_.now() + schedule_.limits.settle;
   for (Duration interval{}; !open.empty() && !has_given_up_;) {

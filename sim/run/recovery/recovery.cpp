@@ -26,8 +26,8 @@ End Recovery::run(const Inputs& inputs) {
   context_.is_recovering = true;
   inputs.judges.inform(context_);
   const End end = come_to_rest(inputs);
-  // Probes would give replicas that have failed their check a second chance.
-  if (end != End::settled || have_replicas_failed_ || !next_probe(inputs)) return end;
+  if (end != End::settled || !next_probe(inputs)) return end;
+  if (!inputs.options.probe_witness && inputs.end_other_checks()) return end;
   has_read_replicas_ = false;
   while (const std::optional<Duration> pause = next_probe(inputs)) {
     if (!inputs.probes->run_later(*pause)) return loop_.stop_reason();
@@ -56,10 +56,7 @@ End Recovery::come_to_rest(const Inputs& inputs) {
     if (!loop_.advance()) return loop_.stop_reason();
   }
   if (inspector->has_final_check()) {
-    inspector->converge([this](bool is_violated) {
-      has_read_replicas_ = true;
-      have_replicas_failed_ = is_violated;
-    });
+    inspector->converge([this](bool /*is_violated*/) { has_read_replicas_ = true; });
     while (!has_read_replicas_) {
       if (!loop_.advance()) return loop_.stop_reason();
     }

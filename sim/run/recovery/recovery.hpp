@@ -29,6 +29,8 @@ class Recovery {
     // Adds a fact about a retried read to the history.
     std::function<void(const FactSource&, const Fact&)> publish;
     ProbeLoad* probes;  // It is null unless an invariant needs probes.
+    // Ends the other checks before a later probe, and returns whether the final state fails them.
+    std::function<bool()> end_other_checks;
   };
 
   // All arguments must outlive it. It keeps the checkers' `context` up to date with the phase.
@@ -71,7 +73,6 @@ class Recovery {
   LastPhase last_phase_;
   std::optional<FinalReads> final_reads_;
   bool has_read_replicas_ = false;
-  bool have_replicas_failed_ = false;
 };
 
 }  // namespace rejoin::sim

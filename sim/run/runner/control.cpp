@@ -9,7 +9,9 @@ void probe_without_faults(const Schedule& schedule, const RunOptions& options,
   Schedule control = schedule;
   for (Step& step : control.timeline) {
     if (std::holds_alternative<trigger::When>(step.trigger)) step.trigger = trigger::Next{};
-    if (std::holds_alternative<action::Inject>(step.action) ||
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    // A command may load data.
+    if ((inject != nullptr && inject->fault != "run") ||
         std::holds_alternative<action::End>(step.action))
       step.action = action::Wait{};
   }

@@ -237,7 +237,19 @@ class Runner final : public KernelListener {
                               [this](const FactSource& source, const Fact& fact) {
                                 judge_fact(kernel_.now(), kernel_.events(), source, fact);
                               },
-                          .probes = probes_ ? &*probes_ : nullptr});
+                          .probes = probes_ ? &*probes_ : nullptr,
+                          .end_other_checks =
+                              [this] {
+                                prepare_final_checks();
+                                return judges_.end_before_probes(kernel_.now(), kernel_.events(),
+                                                                 aftermath_);
+                              }});
+  }
+
+  void prepare_final_checks() {
+    if (recovery_.has_read_replicas()) aftermath_.replica_reads = inspector_->reads();
+    guarantees_.on_end();
+    observers_.check_counts.before_checks(timeline_);
   }
 
   // The timeline stands still meanwhile, so that no later step changes the answers.
@@ -273,7 +285,7 @@ class Runner final : public KernelListener {
     commands_.add_to(record_, timeline_, options_.expectations);
     if (!timeline_.has_diverged()) note_unfired(schedule_, timeline_.unfired(), record_);
     timeline_.add_to(record_);
-    if (recovery_.has_read_replicas()) aftermath_.replica_reads = inspector_->reads();
+    prepare_final_checks();
     const WriteTally writes = observers_.anomalies.tally(
         aftermath_.replica_reads, end == End::settled || end == End::cut_short);
     recovery_.phase().finish(record_, writes);
@@ -282,8 +294,6 @@ class Runner final : public KernelListener {
 
     // A run that was cut short has not given the system its time to recover.
     if (!has_finished(end)) aftermath_.is_healed = false;
-    guarantees_.on_end();
-    observers_.check_counts.before_checks(timeline_);
     judges_.at_end(kernel_.now(), kernel_.events(), aftermath_);
 
     observers_.recorder.finish(timeline_, writes);

@@ -14,19 +14,12 @@ namespace rejoin::sim {
 namespace probe_load {
 namespace {
 
-constexpr std::uint64_t kKeys = 8;
-constexpr std::uint64_t kOperations = 48;
+constexpr std::uint64_t kKeys = kProbeKeys.size();
 constexpr std::uint32_t kClientsMax = 4;
 constexpr Duration kThink = 100ms;
-// Some systems need keys of the usual form.
-constexpr std::uint64_t kFirstKey = 900'001;
 // Each failure can take a whole timeout, and more of them would show nothing new.
 constexpr std::size_t kFailuresMax = 12;
 constexpr Duration kStartMax = 2min;
-
-Key key_of(std::uint64_t index) {
-  return "key-" + std::to_string(kFirstKey + index % kKeys);
-}
 
 // The operations of the scenario's steps, apart from direct reads and settings.
 struct Usage {
@@ -75,13 +68,6 @@ bool ProbeLoad::is_needed_by(const Schedule& schedule) {
          });
 }
 
-std::vector<Key> ProbeLoad::keys() {
-  std::vector<Key> out;
-  for (std::uint64_t index = 0; index < probe_load::kKeys; ++index)
-    out.push_back(probe_load::key_of(index));
-  return out;
-}
-
 Step ProbeLoad::example(const Schedule& schedule) {
   const probe_load::Usage usage = probe_load::usage_of(schedule);
   action::Workload load{};
@@ -92,6 +78,9 @@ Step ProbeLoad::example(const Schedule& schedule) {
     load.mix = {{probe_load::change_of(schedule, usage), kHalf}, {OperationKind::read, kHalf}};
     if (usage.vias.size() == 1) load.via = *usage.vias.begin();
   }
+  const std::uint32_t founders = schedule.cluster.founders;
+  if (founders != 0 && !load.via.is_none() && !is_via_role(load.via) && load.via.value > founders)
+    load.via = {};
   load.clients = std::min(schedule.cluster.clients, probe_load::kClientsMax);
   return {.label = kFirstProbeLabel, .trigger = {}, .action = std::move(load), .where = {}};
 }
@@ -125,7 +114,7 @@ ProbeLoad::Outcome ProbeLoad::perform(std::uint64_t number, Duration pause) {
     one.kind = std::ranges::find_if(load.mix, [reads](const auto& each) {
                  return (each.first == OperationKind::read) == reads;
                })->first;
-    one.keys = {probe_load::key_of((number + 1) / 2)};
+    one.keys = {Key(kProbeKeys.at((number + 1) / 2 % probe_load::kKeys))};
     one.level = reads ? load.read_level : load.write_level;
     one.via = load.via;
     one.client = client;
@@ -183,8 +172,7 @@ bool ProbeLoad::measure() {
   const std::uint64_t read = disk_bytes_read();
   const std::uint64_t written = kernel.disk_bytes_written();
   for (std::uint64_t number = 0;
-       number < probe_load::kOperations && probe.failed.size() < probe_load::kFailuresMax;
-       ++number) {
+       number < kProbeOperations && probe.failed.size() < probe_load::kFailuresMax; ++number) {
     const Outcome outcome = perform(number, probe_load::kThink);
     if (outcome == Outcome::stopped || !ended_) return false;
     (outcome == Outcome::served ? probe.served : probe.failed).push_back(*ended_);

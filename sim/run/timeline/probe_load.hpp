@@ -23,8 +23,6 @@ class ProbeLoad final : public RunObserver {
   [[nodiscard]] static bool is_needed_by(const Schedule& schedule);
   // Returns a step with the kinds of operations that a probe would use, so it can be validated.
   [[nodiscard]] static Step example(const Schedule& schedule);
-  // The keys of a probe that uses no workload model.
-  [[nodiscard]] static std::vector<Key> keys();
 
   // All arguments must outlive it.
   ProbeLoad(const RunView& run, EventLoop& loop, Timeline& timeline);

@@ -415,7 +415,8 @@ bool Timeline::is_out_for_good(NodeId node) const {
     if (!state.injection.end || state.lasts || std::ranges::count(state.injection.nodes, node) == 0)
       continue;
     const FaultTraits traits = traits_of(schedule_.timeline[step]);
-    if (traits.is_outage && (is_unreachable || !traits.ended_by_heal)) return true;
+    const bool is_pause = !traits.ended_by_heal && !traits.ended_by_start;
+    if (traits.is_outage && (is_unreachable || is_pause)) return true;
   }
   return false;
 }

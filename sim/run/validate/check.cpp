@@ -41,6 +41,7 @@ class Checker {
     }
     for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) check_step(s);
     if (out_.empty()) check_restores();
+    if (out_.empty()) check_cost_limits();
     if (out_.empty() && ProbeLoad::is_needed_by(schedule_)) check_probe();
     if (out_.empty()) out_ = contradictions_in(schedule_);
     return std::move(out_);
@@ -104,6 +105,23 @@ class Checker {
     for (const auto& [param, value] : params.all()) {
       if (!declared.contains(param)) complain(name + " has no parameter " + param);
     }
+  }
+
+  void check_cost_limits() {
+    const auto limit = [this](const char* invariant, const char* name) {
+      const auto found = schedule_.check_params.find(invariant);
+      return found == schedule_.check_params.end() ? kAnyNumber
+                                                   : found->second.get<std::int64_t>(name);
+    };
+    if (limit("returns-to-normal", "factor") == 0)
+      complain("the `factor` of returns-to-normal is 0", "1 or more");
+    const std::int64_t slowdown = limit("repair-is-bounded", "slowdown");
+    if (slowdown < 2)
+      complain("no transfer keeps exactly its rate, as this `slowdown` demands", "2 or more");
+    if (slowdown != kAnyNumber && schedule_.node.sync.throttle_bytes_per_s == 0)
+      complain("`slowdown` needs a configured rate", "set fetch.throttle, or remove `slowdown`");
+    if (schedule_.cluster.uptime >= schedule_.limits.virtual_time)
+      complain("the run would end during `cluster.uptime`", "raise limits.virtual-time");
   }
 
   void check_probe() {

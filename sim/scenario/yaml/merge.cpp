@@ -257,10 +257,21 @@ void override_incident(Tree& file, const std::vector<std::string>& path, Tree va
 Tree normal_check(const Tree& check) {
   Tree out = make_list({}, check.mark);
   for (const Tree& item : one_or_many(check)) {
+    if (item.is_scalar() && item.text == "none") continue;
     out.items.push_back(item.is_scalar() ? make_map(item.text, item.mark, make_map({}, item.mark))
                                          : item);
   }
   return out;
+}
+
+// Replaces the invariant with `none` among the alternatives, if the item of `check` is a pick.
+void remove_from_pick(Tree& item, const std::string& invariant) {
+  Tree* const alternatives = item.is_map() ? item.find("pick") : nullptr;
+  if (alternatives == nullptr) return;
+  for (Tree& each : alternatives->items) {
+    const std::string& name = each.entries.empty() ? each.text : each.entries.front().key;
+    if (same_name(name, invariant)) each = make_scalar("none", each.mark);
+  }
 }
 
 void unset(Tree& file, const std::vector<std::string>& path, const Mark& mark, Problems& problems) {
@@ -296,6 +307,7 @@ void override_plugin(Tree& file, const std::vector<std::string>& path, Tree valu
     return;
   }
   if (!is_sync && path.size() == 2) {
+    for (Tree& item : all.items) remove_from_pick(item, path[1]);
     all.items.push_back(nested(path, 1, std::move(value)));
     file.set(section, std::move(all));
     return;

@@ -81,6 +81,10 @@ class Hazards(Comparison):
             done = rejoin("run", "which-sync", "--set", f"candidate={candidate}", "--set", f"hazard={hazard}", "--set", setting)
             self.assertEqual(done.returncode, status, (hazard, setting))
 
+    def test_a_quick_eviction_does_not_make_a_hazard_vacuous(self):
+        quick = "sync: hinted-handoff, membership.interval: 1s, membership.timeout: 500ms, membership.remove-after: 0s"
+        self.assertNotIn("holder-dies", outcomes(self.winner(quick), "survived"))
+
     def test_counters_and_sets_get_their_own_operations(self):
         for conflict, verb in ("counter", "increment"), ("set", "add"):
             question = OUTAGE.replace("overwrite: {", "write: {").replace("write: {", verb + ": {").replace("timestamp", "hlc")

@@ -23,7 +23,7 @@ class LastReadsAnswered final : public Invariant {
     const Operation& ended = returned != nullptr
                                  ? returned->operation
                                  : std::get<fact::OperationAbandoned>(event.fact).operation;
-    if (ended.kind != OperationKind::read) return;
+    if (ended.kind != OperationKind::read || is_probe(ended)) return;
     Operation& last = last_[ended.key];
     if (ended.invoked >= last.invoked) last = ended;
   }

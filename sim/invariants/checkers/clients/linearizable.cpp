@@ -27,6 +27,10 @@ class Linearizable final : public Invariant {
   }
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
+    const auto is_of_probe = [](const Observed& each) { return is_probe(each.operation); };
+    std::erase_if(keys_, [&](const auto& each) {
+      return is_only_probed(each.first) && std::ranges::all_of(each.second.operations, is_of_probe);
+    });
     for (auto& [key, history] : keys_) {
       // A change that was refused has no effect, ever.
       std::erase_if(history.operations, [this](const Observed& each) {

@@ -57,7 +57,7 @@ class OperationsSucceed final : public Invariant {
                                  : returned != nullptr
                                      ? returned->operation
                                      : std::get<fact::OperationAbandoned>(event.fact).operation;
-    if (operation.kind == OperationKind::configure) return;
+    if (operation.kind == OperationKind::configure || is_probe(operation)) return;
     const history::Op op = history::op_of(operation);
     const history::MicroOp& first = op.micro_ops.front();
     const history::Workload* const model =

@@ -15,7 +15,7 @@ class AcknowledgedWritesSurvive final : public ReplicaInvariant {
     count_judgement(world.untouched_keys());
     for (const auto& [key, history] : world.keys()) {
       if (history.acknowledged.empty()) continue;
-      count_judgement();
+      count_judgement(is_only_probed(key) ? 0 : 1);
       // An excused loss must not hide another of the same key.
       for (const WriteFate& fate : world.durability().fates_of(world, history, /*is_over=*/true)) {
         if (fate.state == WriteFate::State::unavailable) continue;

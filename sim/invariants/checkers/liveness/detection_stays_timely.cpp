@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "model/text/amounts.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -21,11 +22,9 @@ class DetectionStaysTimely final : public Invariant {
   void before(const FactEvent& event, const World& world) override {
     if (aftermath().machines == nullptr) return;
     review({event.at, event.event});
-    if (is_any<fact::ProcessCrashed>(event.fact) && is_at_rest(event.at, world)) {
+    if (!outage_ && is_any<fact::ProcessCrashed>(event.fact) && is_at_rest(event.at, world)) {
       outage_ = {.node = event.source.node, .since = event.at};
-    } else if (outage_ && event.at != outage_->since &&
-               is_any<fact::FaultInjected, fact::ProcessStarted, fact::ProcessCrashed,
-                      fact::ProcessHalted>(event.fact)) {
+    } else if (outage_ && disturbs(event)) {
       outage_.reset();
     }
     if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(event.fact))
@@ -57,6 +56,15 @@ class DetectionStaysTimely final : public Invariant {
     MonotonicTime since;
     Duration detected_after{};
   };
+
+  // The fault that has crashed the node is reported at the same instant.
+  [[nodiscard]] bool disturbs(const FactEvent& event) const {
+    if (const auto* const fault = std::get_if<fact::FaultInjected>(&event.fact)) {
+      return event.at != outage_->since || !fault->traits.ended_by_start ||
+             fault->nodes != std::vector{outage_->node};
+    }
+    return is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(event.fact);
+  }
 
   // Otherwise suspicions from an earlier fault could make the first detection look fast.
   [[nodiscard]] bool is_at_rest(MonotonicTime now, const World& world) const {

@@ -105,14 +105,14 @@ class ReturnsToNormal final : public Invariant {
     if (!aftermath().is_healed || aftermath().has_faults()) return "a fault lasted until the end";
     for (const auto& [id, node] : world.nodes()) {
       const bool was_member = std::ranges::binary_search(probes().front().members, id);
-      if (was_member && !node.up) return to_name(id) + " was down at the end";
+      if (was_member && node.member && !node.up) return to_name(id) + " was down at the end";
       if (was_member != (node.member && (node.up || world.system().reports_members)))
         return "the run ended with other members than it began with";
     }
     return {};
   }
 
-  // The percentile notices harm to one node, partition or client in four. Where messages are lost,
+  // The percentile notices harm to one operation in four. Where messages are lost,
   // that many operations can be slow by chance.
   [[nodiscard]] const Operation* typical(const Measure& measure, const Probe& probe) const {
     std::vector<const Operation*> all;
@@ -128,7 +128,8 @@ class ReturnsToNormal final : public Invariant {
   // A probe with slow operations lasts longer, so its bytes are scaled to the length of the first.
   [[nodiscard]] std::optional<std::uint64_t> value_of(const Measure& measure,
                                                       const Probe& probe) const {
-    if (measure.kind == Measure::Kind::failures) return probe.failed.size();
+    if (measure.kind == Measure::Kind::failures)  // A probe with many failures stops early.
+      return probe.failed.size() * kProbeOperations / (probe.failed.size() + probe.served.size());
     if (measure.kind == Measure::Kind::bytes) {
       const Duration usual = probes().front().ended - probes().front().began;
       using Wide = unsigned __int128;
@@ -178,7 +179,8 @@ class ReturnsToNormal final : public Invariant {
     if (measure.kind == Measure::Kind::bytes) return rounded_size(value);
     if (measure.kind != Measure::Kind::failures)
       return rounded_duration(Duration(static_cast<std::int64_t>(value)));
-    return std::to_string(value) + " of " + count_text(value + probe.served.size(), "operation");
+    return std::to_string(probe.failed.size()) + " of " +
+           count_text(probe.failed.size() + probe.served.size(), "operation");
   }
 
   [[nodiscard]] Finding finding_of(const Measure& measure) const {

@@ -16,7 +16,6 @@ constexpr Duration kRateWindow = 2s;
 // The answer to a request may be sent this long after the repair that asked for it has ended.
 constexpr Duration kLateAnswer = 5s;
 
-// Returns 0 if nothing limits the rate.
 std::uint64_t configured_rate(const Schedule& schedule) {
   const NetworkOptions& network = schedule.network;
   std::uint64_t out = 0;
@@ -46,7 +45,7 @@ std::vector<ParamSpec> Waste::params() {
                      "again, if no fault or change of the cluster came in between"),
           param_spec("slowdown", ParamType::integer, "any",
                      "how many times slower than its configured rate a healthy transfer may run; "
-                     "that is `fetch.throttle`, or the lowest bandwidth")};
+                     "that is `fetch.throttle`, which must be set, or a lower bandwidth")};
 }
 
 std::optional<Waste> Waste::from(const Params& params) {

@@ -86,6 +86,14 @@ TEST_CASE("returns-to-normal accepts growth up to the factor, and up to the floo
   CHECK(fast.code().empty());
 }
 
+TEST_CASE("returns-to-normal compares the shares of failures, because a probe can stop early") {
+  Probed run({.failed = 12}, {.failed = 12});
+  run.probes.front() = probe_at(0s, {.failed = 2});
+  run.probes[1].served.clear();
+  run.probes[2].served.clear();
+  CHECK(run.code() == "operations-fail");
+}
+
 TEST_CASE("returns-to-normal compares bytes for the same time") {
   const Shape longer{.node_bytes = 400'000, .lasts = 10s};
   CHECK(Probed(longer, longer).code().empty());
