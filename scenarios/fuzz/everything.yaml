@@ -94,14 +94,19 @@ features:
       weight: 7
       with: { replicate: quorum, sync: [hinted-handoff, hinted-handoff, read-repair], client.write: quorum, client.read: [quorum, quorum, one] }
       without: { preset: any, versions: none, cluster.nodes: [1, 2], cluster.replication: 1, store.fsync: 1s, parameters.period: any }
-    # Blocking read repair guarantees monotonic reads. A write that reaches one replica puts that to the test.
+    # Blocking read repair guarantees monotonic reads. A write that reaches one replica puts that to the test,
+    # unless a retry or a periodic pass spreads it.
     sessions:
-      weight: 5
+      weight: 10
+      versions: hlc
       sync: read-repair
+      coordinator.timeout: 400ms
+      client: { try-timeout: 1s, timeout: 500ms, avoid-silent: 500ms }
+      nemesis: { epoch: 4s..5s, rest: 500ms..1s }
       limits.spot-reads: false
       with:
         replicate: quorum
-        sync: [rejoin-sync, versioned-merge]
+        alone: rejoin-sync
         client.write: quorum
         client.read: quorum
         read-fence: fence
@@ -109,19 +114,21 @@ features:
         cluster.replication: 3
         membership.remove-after: never
         workload: deletes
-        outages: [splits, splits, lossy]
+        outages: flaps
+        nemesis.preset: network
+        nemesis.swarm: false
+        ending: recovery
         parameters.source: [quorum, all]
       without:
         preset: any
         versions: none
-        sync: [none, hook-copy]
+        sync: [none, hinted-handoff]
         store.fsync: 1s
         tombstones: any
         coordinator.sloppy: true
         parameters.mode: [async, wipe]
         parameters.scope: local
         parameters.on-return: false
-        parameters.direction: [push, local-keys]
     consensus:
       weight: 15
       with: { replicate: raft, conflict: natural }
@@ -217,6 +224,7 @@ features:
     # A throttled copy keeps its rate.
     throttled:
       weight: 2
+      fetch.throttle: 50kB
       check.repair-is-bounded: &throttled { repeats: 2, slowdown: 3, longest: 1m }
       with: { replicate: quorum, alone: [delta-log, merkle, rejoin-sync, versioned-merge], workload: bulk, repairs: fast, sizes: usual, fetch.throttle: 50kB }
       without: *no-repeats
@@ -224,6 +232,7 @@ features:
     buffered:
       weight: 4
       network.latency: 1ms
+      fetch.throttle: 50kB
       check.repair-is-bounded: *throttled
       with:
         replicate: [primary, raft]
@@ -327,7 +336,8 @@ features:
       nemesis.faults.restart: { every: 2s..8s, wipe: { pick: [true, data] } }
     # A session sees the value and the delete of a key in quick succession.
     deletes:
-      timeline.load.workload: { keys: key-1..key-4, think: 20ms..200ms, mix: { read: 60%, write: 20%, delete: 20% } }
+      timeline.load.workload: { keys: key-1..key-4, for: 20s, think: 5ms..100ms, mix: { read: 70%, write: 15%, delete: 15% } }
+      timeline.look.read.keys: key-1..key-4
     registers:
       without: { replicate: [quorum, primary] }
       timeline.load: { at: 1s, wait: true }
@@ -351,6 +361,8 @@ features:
       nemesis.mode: outages
       nemesis.faults.random-partition: { every: 100ms..2s, for: 500ms..5s, share: 20%..70% }
       nemesis.faults.restart: { every: 300ms..3s, wipe: false }
+    flaps:
+      nemesis.faults.partition: { every: 100ms..500ms, for: 200ms..600ms, groups: [[random], [others]] }
     # Leaders change faster than their logs can converge.
     failovers:
       nemesis.mode: outages
