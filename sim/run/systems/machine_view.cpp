@@ -9,6 +9,7 @@
 #include "protocols/membership/detector.hpp"
 #include "protocols/node/node_list.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/routed_key.hpp"
 #include "sim/kernel/network/network.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/leadership.hpp"
@@ -460,7 +461,7 @@ TimeBound MachineView::time_to_serve(const Operation& operation) const {
   if (operation.kind == OperationKind::configure) {
     bound = time_to_elect();
   } else if (replication_of(schedule_.node).has_leader) {
-    bound = time_with_leader(world_.partition_of_key(operation.key));
+    bound = time_with_leader(world_.partition_of_key(routed_key(operation)));
   } else {
     bound = time_without_leader(operation);
   }

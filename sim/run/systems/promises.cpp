@@ -6,6 +6,7 @@
 
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
+#include "protocols/versions/conflict.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/systems/audits.hpp"
@@ -135,6 +136,12 @@ Terms terms_of(const Schedule& schedule, const ClientOptions& weakest, const Dam
 }
 
 }  // namespace
+
+std::optional<OperationKind> special_change(const Schedule& schedule) {
+  const ConflictSpec* const rule = Conflicts::find(schedule.node.store.conflict);
+  if (rule == nullptr || rule->operations.empty()) return std::nullopt;
+  return rule->operations.front();
+}
 
 ClientOptions weakest_client(const Schedule& schedule) {
   const std::uint32_t owners = schedule.node.partitioning.replication;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <compare>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,9 @@ namespace rejoin::sim {
 // The clients' options with the weakest levels at which any step writes or deletes, and at which
 // any reads through a coordinator.
 [[nodiscard]] ClientOptions weakest_client(const Schedule& schedule);
+
+// The kind of change that the schedule's `conflict` takes instead of a write, such as an increment.
+[[nodiscard]] std::optional<OperationKind> special_change(const Schedule& schedule);
 
 // What a mechanism of the schedule promises, if its conditions are met: `unmet` are those that are
 // not, as they say themselves.

@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "protocols/versions/conflict.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/systems/system.hpp"
 
@@ -48,8 +47,7 @@ Usage usage_of(const Schedule& schedule) {
 }
 
 OperationKind change_of(const Schedule& schedule, const Usage& usage) {
-  const ConflictSpec* const rule = Conflicts::find(schedule.node.store.conflict);
-  if (rule != nullptr && !rule->operations.empty()) return rule->operations.front();
+  if (const std::optional<OperationKind> special = special_change(schedule)) return *special;
   for (const OperationKind kind :
        {OperationKind::write, OperationKind::increment, OperationKind::add}) {
     if (usage.kinds.contains(kind)) return kind;

@@ -14,6 +14,7 @@
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/timeline/open_orders.hpp"
+#include "sim/run/timeline/spare_nodes.hpp"
 
 namespace rejoin::sim {
 
@@ -27,13 +28,6 @@ bool needs_running_target(const Step& step) {
          std::ranges::any_of(fault.claims, [](const Claim& claim) {
            return claim.hold == Hold::stills || claim.hold == Hold::cycles;
          });
-}
-
-// A probe avoids spare nodes. Waiting for them is a matter of luck, and no harm of the faults.
-std::vector<NodeId> nodes_that_do_not_run(const ClusterOptions& cluster, const World& world) {
-  std::vector<NodeId> out = nodes_that(cluster, &Role::serves);
-  const auto running = std::erase_if(out, [&](NodeId node) { return world.node(node).up; });
-  return running == 0 ? std::vector<NodeId>{} : out;
 }
 
 }  // namespace

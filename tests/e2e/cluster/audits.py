@@ -110,6 +110,12 @@ check: [replicas-converge]
         report = self.report("../tests/e2e/cluster/" + name)
         self.assertEqual((report["violations"], report["unmet"]), ([], []))
 
+    def test_a_register_is_owed_service_by_its_own_partition(self):
+        self.holds("found/register_without_majority")
+
+    def test_a_repair_cannot_finish_without_a_primary(self):
+        self.holds("found/repair_without_primary")
+
     def test_a_leader_may_answer_a_read_and_add_a_voter_in_one_step(self):
         self.holds("found/read_before_new_voter")
 

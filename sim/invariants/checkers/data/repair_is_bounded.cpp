@@ -97,10 +97,7 @@ class RepairIsBounded final : public Invariant {
   [[nodiscard]] const Excuse* why_blocked(const World& world, PartitionId partition) const {
     const Machines* const machines = aftermath().machines;
     if (machines == nullptr) return nullptr;
-    for (const Excuse* const each :
-         {machines->time_to_lead(std::nullopt).excuse, machines->time_to_lead(partition).excuse}) {
-      if (each == &excuse::kNoMajority || each == &excuse::kNoCandidate) return each;
-    }
+    if (const Excuse* const excuse = machines->time_to_lead(partition).excuse) return excuse;
     const Move* const move = world.map().move_of(partition);
     const bool lost_source = move != nullptr && !move->from.is_none() && !world.node(move->from).up;
     return lost_source ? &excuse::kPartitionMoving : nullptr;

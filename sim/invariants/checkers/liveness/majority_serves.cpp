@@ -18,6 +18,7 @@
 
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
+#include "sim/invariants/routed_key.hpp"
 
 namespace rejoin::sim::invariants::majority_serves {
 
@@ -138,8 +139,8 @@ class MajorityServes final : public Invariant, private ClientWatcher {
   }
 
   [[nodiscard]] Key shard_of(const Operation& operation) const {
-    return world_->system().reports_partitions ? to_name(world_->partition_of_key(operation.key))
-                                               : operation.key;
+    if (!world_->system().reports_partitions) return operation.key;
+    return to_name(world_->partition_of_key(routed_key(operation)));
   }
 
   Service& service_of(const Operation& operation) {

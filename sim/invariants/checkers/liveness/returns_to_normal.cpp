@@ -225,7 +225,8 @@ class ReturnsToNormal final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<ReturnsToNormal>(
     "returns-to-normal", "after recovery, the system is about as fast and as cheap as before",
-    "A probe of 48 operations runs before the timeline. It runs again after the recovery phase, if "
+    "Checked with a probe of 48 operations, which runs before the timeline. It runs again after "
+    "the recovery phase, if "
     "every fault has ended and the members are the same. It measures failed operations, the "
     "latency of reads and of writes, the traffic between nodes, and disk reads and writes. If one "
     "of these has grown by more than `factor` and by more than its floor, a last probe follows "
