@@ -52,6 +52,11 @@ rejoin_link(engine.wasm ${REJOIN_CORE} rejoin_play rejoin_explore rejoin_reports
 target_link_options(engine.wasm PRIVATE -mexec-model=reactor
   LINKER:--export=rejoin_question,--export=rejoin_answer,--export=rejoin_call,--strip-all,--compress-relocations
   LINKER:--stack-first,-z,stack-size=4194304,--initial-memory=33554432,--max-memory=1073741824)
+# The linker cannot merge identical functions, of which templates make many.
+add_custom_command(TARGET engine.wasm POST_BUILD
+  COMMAND wasm-opt --enable-nontrapping-float-to-int --enable-sign-ext --enable-mutable-globals
+    --duplicate-function-elimination engine.wasm -o engine.wasm
+  VERBATIM)
 
 # ---- The page --------------------------------------------------------------------------------------
 set(page ${PROJECT_SOURCE_DIR}/reports/page)

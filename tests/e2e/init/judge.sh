@@ -42,5 +42,5 @@ seed=$(sed -n 's/^  seed  *\([0-9]*\).*/\1/p' found)
 again=$(sed -n 's/^  reproduce  *//p' found)
 cd my-store
 bash -c "$again" >../again 2>&1 && fail "\`$again\` does not fail: $(tail -n 40 ../again)"
-grep -q 'violated linearizable' ../again || fail "\`$again\` fails otherwise: $(tail -n 40 ../again)"
+grep -q 'violated .*linearizable' ../again || fail "\`$again\` fails otherwise: $(tail -n 40 ../again)"
 head -n 5 ../again
