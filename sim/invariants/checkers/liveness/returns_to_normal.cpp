@@ -183,6 +183,11 @@ class ReturnsToNormal final : public Invariant {
            count_text(probe.failed.size() + probe.served.size(), "operation");
   }
 
+  [[nodiscard]] const Operation* example_of(const Measure& measure, const Probe& probe) const {
+    return measure.kind == Measure::Kind::failures ? &probe.failed.front()
+                                                   : typical(measure, probe);
+  }
+
   [[nodiscard]] Finding finding_of(const Measure& measure) const {
     const Probe& first = probes().front();
     const Probe& last = probes().back();
@@ -198,13 +203,11 @@ class ReturnsToNormal final : public Invariant {
     const Excuse* excuse = nullptr;
     if (measure.kind == Measure::Kind::bytes) {
       if (grows_without_faults(measure)) excuse = &excuse::kCostlyWithoutFaults;
-    } else {
-      const Operation& example =
-          measure.kind == Measure::Kind::failures ? last.failed.front() : *typical(measure, last);
-      evidence.add(example);
-      details.add("request", to_name(example.id));
+    } else if (const Operation* const example = example_of(measure, last)) {
+      evidence.add(*example);
+      details.add("request", to_name(example->id));
       if (aftermath().machines != nullptr)
-        excuse = aftermath().machines->time_to_serve(example).excuse;
+        excuse = aftermath().machines->time_to_serve(*example).excuse;
     }
     return {.says = "after the recovery, " + subject + text_of(measure, probes()[1]) + during +
                     " at " + to_seconds_text(probes()[1].began) + ", and still " +
