@@ -39,7 +39,9 @@ class Everything(Case):
     def test_a_short_search_passes_and_draws_every_plugin(self):
         report = self.search("everything", "--runs", 200)
         self.assertEqual(report["verdict"], "pass", report["failures"])
-        free = self.search("everything", "--runs", 200, "--set", "features.aim.anything.weight=1000")
+        # The other aims and the limits on waste rule out most presets.
+        weights = ("--set", "features.aim.anything.weight=1000", "--set", "features.waste.unlimited.weight=1000")
+        free = self.search("everything", "--runs", 200, *weights)
         self.assertEqual(free["verdict"], "pass", free["failures"])
         drawn = {name.split("=")[1] for name in [*report["features"], *free["features"]]}
         for kind in "mechanisms", "presets", "placements", "detectors", "conflicts":
