@@ -41,7 +41,7 @@ class Everything(Case):
         self.assertEqual(report["verdict"], "pass", report["failures"])
         # The other aims and the limits on waste rule out most presets.
         weights = ("--set", "features.aim.anything.weight=1000", "--set", "features.waste.unlimited.weight=1000")
-        free = self.search("everything", "--runs", 200, *weights)
+        free = self.search("everything", "--runs", 600, *weights)
         self.assertEqual(free["verdict"], "pass", free["failures"])
         drawn = {name.split("=")[1] for name in [*report["features"], *free["features"]]}
         for kind in "mechanisms", "presets", "placements", "detectors", "conflicts":
