@@ -116,6 +116,26 @@ check: [replicas-converge]
     def test_a_repair_cannot_finish_without_a_primary(self):
         self.holds("found/repair_without_primary")
 
+    def test_a_repair_between_leaderless_replicas_gets_no_excuse_of_an_election(self):
+        scenario = """
+cluster: { nodes: 3, partitions: 1 }
+membership: { remove-after: never }
+versions: timestamp
+sync: rejoin-sync
+fetch: { throttle: 100B }
+timeline:
+  - { at: 2s, crash: node-3 }
+  - { write: { keys: key-1..key-200, value-size: 1KiB, via: node-1 } }
+  - { at: 10s, restart: node-3 }
+  - { at: 11s, slow-disk: { target: [node-1, node-2] } }
+  - { at: 40s, wait: true }
+limits: { must-recover: none, heal: false, settle: 1s }
+check: [repair-is-bounded]
+"""
+        report = json.loads(rejoin(*self.run_words(scenario, []), "--format", "json").stdout)
+        self.assertEqual([each["excuse"] for each in report["excused"]], ["still-recovering"])
+        self.assertEqual(report["verdict"], "unknown")
+
     def test_a_leader_may_answer_a_read_and_add_a_voter_in_one_step(self):
         self.holds("found/read_before_new_voter")
 

@@ -26,6 +26,8 @@ END_MS = 20_000  # Every story is over by then, so the recovery phase is no part
 SURVIVE = "acknowledged-writes-survive"
 KEYS = "key-3..key-6"  # store-drops-write drops key-5.
 READ_CHECKS = ["no-stale-read", "linearizable", "no-resurrection", "read-your-writes", "monotonic-reads"]
+# These run without being listed, and must not fail a file that expects the same read under another name.
+AUDITS_OF_READS = {"primary-reads-fresh", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}
 MERKLE = {"merkle": {"period": "500ms"}}
 SYNCS = ["none", MERKLE, MERKLE, "rejoin-sync", "digest-list", "versioned-merge", ["hinted-handoff", MERKLE], ["read-repair", MERKLE]]
 
@@ -435,7 +437,7 @@ class Monotonic(unittest.TestCase):
                     report = plan.run()
                     count += 1
                     elsewhere = names(each for each in report.get("excused", []) if each["excuse"] == "expected-elsewhere")
-                    self.assertLessEqual({name for name, _ in elsewhere}, {"primary-reads-fresh"})
+                    self.assertLessEqual({name for name, _ in elsewhere}, AUDITS_OF_READS - set(plan.file["check"]))
                     others = {each for each in found - elsewhere if each[0] != invariant}
                     if others:
                         self.assert_still_fails(others, plan, report)

@@ -1,5 +1,6 @@
 """The generator of mutants, and the general search on a few planted bugs. The argument is rejoin-hunt."""
 
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -31,6 +32,12 @@ class Search(unittest.TestCase):
     def test_a_bug_that_no_client_would_notice_is_found_and_shrunk(self) -> None:
         with tempfile.TemporaryDirectory() as folder:
             self.assertIn(hunt(PROGRAM, "versions-dot-not-synced", folder, seconds=600), range(4))
+
+    def test_a_false_assertion_shows_its_values(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            search = [PROGRAM, "--bug", "raft-vote-not-synced", "fuzz", "everything", "-x", "--no-shrink"]
+            done = subprocess.run([*search, "--save-dir", folder], capture_output=True, text=True, check=False)
+        self.assertRegex(" ".join(done.stdout.split()), r'only after its sync" failed on node-\d, with .* term: \d+, ')
 
 
 unittest.main()

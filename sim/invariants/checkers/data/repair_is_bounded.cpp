@@ -93,11 +93,14 @@ class RepairIsBounded final : public Invariant {
 
  private:
   // A follower cannot catch up in a partition that has lost its leader for good, and a move cannot
-  // finish without its source.
+  // finish without its source. Replicas that have no leader need only each other.
   [[nodiscard]] const Excuse* why_blocked(const World& world, PartitionId partition) const {
     const Machines* const machines = aftermath().machines;
     if (machines == nullptr) return nullptr;
-    if (const Excuse* const excuse = machines->time_to_lead(partition).excuse) return excuse;
+    const bool needs_leader =
+        world.leadership_of(partition) != nullptr || world.logs().voters_of(partition) != nullptr;
+    const Excuse* const no_leader = machines->time_to_lead(partition).excuse;
+    if (needs_leader && no_leader != nullptr) return no_leader;
     const Move* const move = world.map().move_of(partition);
     const bool lost_source = move != nullptr && !move->from.is_none() && !world.node(move->from).up;
     return lost_source ? &excuse::kPartitionMoving : nullptr;
