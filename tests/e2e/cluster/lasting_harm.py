@@ -1,5 +1,6 @@
 """Correct systems that returns-to-normal and the limits on waste must accept, and how they are turned on."""
 
+import tempfile
 import unittest
 
 from support import Case, rejoin
@@ -58,6 +59,12 @@ class Settings(Case):
         scenario = BASE.replace(f"[{NAME}]", f"[one-cluster, {{ pick: [{{ {NAME}: {{ factor: 5 }} }}, none] }}]")
         self.assertEqual({NAME in self.checked(scenario, f"seed={seed}") for seed in range(1, 9)}, {True, False})
         self.assertIn(NAME, self.checked(scenario, f"check.{NAME}={{}}", "trials=4"))
+
+    def test_a_search_needs_no_repair_for_a_limit_that_it_only_draws(self):
+        with tempfile.TemporaryDirectory() as folder:
+            done = rejoin("fuzz", "partition-rejoin", "--sync", "read-repair", "--runs", 8, "--no-shrink", "--save-dir", folder)
+        self.assertIn("seeds 1..8", done.stdout)
+        self.assertNotIn("repair-is-bounded", done.stderr)
 
     def test_limits_that_nothing_could_meet_are_rejected(self):
         self.rejected("`factor`", BASE, f"check.{NAME}.factor=0")
