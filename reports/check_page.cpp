@@ -18,6 +18,7 @@ constexpr std::size_t kViolationsMax = 300;  // of one file
 Json violation_json(const Violation& violation) {
   return with_diagram({{"invariant", violation.invariant},
                        {"code", violation.code},
+                       {"code", violation.code},
                        {"key", or_null(violation.key)},
                        {"says", violation.says},
                        {"evidence", violation.evidence}},

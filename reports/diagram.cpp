@@ -12,6 +12,7 @@ Json with_diagram(Json object, const Violation& violation) {
   const auto edge_json = [](const Diagram::Edge& edge) {
     return Json{{"from", edge.from}, {"to", edge.to}, {"kind", edge.kind}, {"says", edge.says}};
   };
+  if (violation.fields.contains("anomaly")) object["anomaly"] = violation.fields.at("anomaly");
   object["diagram"] = {{"kind", diagram.kind == Diagram::Kind::cycle ? "cycle" : "timeline"},
                        {"items", array_of(diagram.items, item_json)},
                        {"edges", array_of(diagram.edges, edge_json)}};

@@ -120,6 +120,10 @@ class Analysis {
   std::vector<std::uint32_t> updaters_;  // by write, then for the initial version: a read
 };
 
+// Returns Adya's name of a cycle with its meaning, such as `G2-item (write skew)`.
+[[nodiscard]] std::string anomaly_name(Shape shape, Order order);
+[[nodiscard]] Diagram::Item diagram_item(const History& history, const Op& op);
+
 // A violation with these transactions as its evidence, dated by the last of them.
 [[nodiscard]] Violation violation_among(const History& history, const std::set<std::uint32_t>& ops,
                                         const std::string& code, const std::string& says);

@@ -7,6 +7,7 @@
 
 #include "model/text/listing.hpp"
 #include "sim/history/transactions/analysis.hpp"
+#include "sim/history/transactions/likely_cycle.hpp"
 
 namespace rejoin::sim::history::transactions {
 namespace order_witness {
@@ -164,7 +165,10 @@ Violation order_violation(const Analysis& analysis, OrderQuery query, std::uint3
   if (ops.size() > kShownMax) return out;
   query.explains = true;
   std::set<std::string> cases;
-  for (const Refutation& each : search_order(part.history, part.observations, query).refutations) {
+  const std::vector<Refutation> refutations =
+      search_order(part.history, part.observations, query).refutations;
+  add_likely_cycle(out, analysis, part.originals, refutations, query.order);
+  for (const Refutation& each : refutations) {
     if (cases.size() == kShownMax) {
       add_note(out, "every other order has a cycle too");
       break;

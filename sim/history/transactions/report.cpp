@@ -134,13 +134,8 @@ Diagram diagram_of(const Analysis& analysis, const Cycle& cycle) {
   Diagram out{.kind = Diagram::Kind::cycle};
   for (std::size_t i = 0; i < cycle.edges.size(); ++i) {
     const Edge& edge = cycle.edges[i];
-    const Op& op = analysis.history.operations[edge.from.vertex];
-    Diagram::Item item{.name = analysis.history.name_of(op),
-                       .process = analysis.history.process_text(op),
-                       .call = op.call};
-    for (const MicroOp& each : op.micro_ops) item.lines.push_back(to_text(each, op.outcome));
-    if (op.outcome == Outcome::ok) item.end = op.end;
-    out.items.push_back(std::move(item));
+    out.items.push_back(
+        diagram_item(analysis.history, analysis.history.operations[edge.from.vertex]));
     out.edges.push_back({.from = i,
                          .to = (i + 1) % cycle.edges.size(),
                          .kind = std::string(to_name(edge.kind)),
@@ -180,8 +175,6 @@ Strength weakest_against(const Analysis& analysis, const Cycle& cycle, Strength 
 }
 
 Violation violation_of(const Analysis& analysis, const Cycle& cycle) {
-  constexpr std::array kMeanings{"write cycle", "circular information flow", "one missed write",
-                                 "several missed writes", "write skew"};
   const std::vector<Op>& operations = analysis.history.operations;
   const auto moment_of = [](const Op& op) { return op.outcome == Outcome::ok ? op.end : op.call; };
   const Op* last = &operations[cycle.edges.front().from.vertex];
@@ -205,9 +198,9 @@ Violation violation_of(const Analysis& analysis, const Cycle& cycle) {
 
   Diagram diagram = diagram_of(analysis, cycle);
   const std::string code = code_of(cycle.shape, cycle.order);
-  Violation out = violation_at(
-      *last, code,
-      code + " (" + kMeanings[static_cast<std::size_t>(cycle.shape)] + "): " + cycle_text(diagram));
+  const std::string name = anomaly_name(cycle.shape, cycle.order);
+  Violation out = violation_at(*last, code, name + ": " + cycle_text(diagram));
+  out.fields["anomaly"] = name;
   if (has_one_key && key != nullptr && !key->is_nil()) out.key = to_plain(*key);
   for (const Edge& edge : cycle.edges)
     analysis.history.add_evidence(out, operations[edge.from.vertex]);
@@ -227,6 +220,20 @@ Violation violation_of(const Analysis& analysis, const Cycle& cycle) {
 
 }  // namespace
 }  // namespace wording
+
+std::string anomaly_name(Shape shape, Order order) {
+  constexpr std::array kMeanings{"write cycle", "circular information flow", "one missed write",
+                                 "several missed writes", "write skew"};
+  return code_of(shape, order) + " (" + kMeanings[static_cast<std::size_t>(shape)] + ")";
+}
+
+Diagram::Item diagram_item(const History& history, const Op& op) {
+  Diagram::Item item{
+      .name = history.name_of(op), .process = history.process_text(op), .call = op.call};
+  for (const MicroOp& each : op.micro_ops) item.lines.push_back(to_text(each, op.outcome));
+  if (op.outcome == Outcome::ok) item.end = op.end;
+  return item;
+}
 
 Violation violation_among(const History& history, const std::set<std::uint32_t>& ops,
                           const std::string& code, const std::string& says) {
