@@ -222,6 +222,10 @@ struct ComparisonRecord {
   // By strategy. Empty unless the strategies are the `candidates` of the file.
   std::vector<std::vector<CandidateSetting>> candidate_settings{};
   Caveats caveats{};  // see sim/explore/compare/caveats/caveats.hpp
+  // If there is a question, these describe the mechanisms of each strategy and the steps of each
+  // incident.
+  std::vector<std::vector<std::string>> strategy_words{};
+  std::map<std::string, std::vector<std::string>> incident_words{};
 };
 
 }  // namespace rejoin

@@ -14,6 +14,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "model/history.hpp"
@@ -85,11 +86,29 @@ struct RunEvents {
     std::uint32_t key = 0;  // of keys
     std::string says;
   };
+  // A period in which a node believed that it led.
+  struct Tenure {
+    NodeId node;
+    std::optional<PartitionId> partition;  // If there is none, the node led the cluster.
+    std::uint64_t epoch = 0;               // A leader replaces those with a lower one.
+    MonotonicTime from{};
+    MonotonicTime to{};
+  };
+  // Pairs of a sender and a receiver, as indices of hosts, in ascending order.
+  using Links = std::vector<std::pair<std::uint32_t, std::uint32_t>>;
+  // A period in which exactly these links were cut.
+  struct Cut {
+    MonotonicTime from{};
+    MonotonicTime to{};
+    Links links;
+  };
   struct Hidden {
     std::uint64_t messages = 0;
     std::uint64_t facts = 0;
     std::uint64_t spans = 0;  // of nodes: joined with others
     std::uint64_t ghosts = 0;
+    std::uint64_t tenures = 0;
+    std::uint64_t cuts = 0;
   };
 
   std::vector<std::string> hosts;  // nodes, then clients, then twins
@@ -107,6 +126,8 @@ struct RunEvents {
   std::map<RequestId, StaleRead> stale_reads;
   std::vector<Ghost> ghosts;
   Hidden hidden;
+  std::vector<Tenure> tenures;  // in the order in which they began
+  std::vector<Cut> cuts;        // in order of time
 };
 
 struct EventLimits {

@@ -201,7 +201,7 @@ class SentenceWriter {
     }
   }
 
-  [[nodiscard]] std::string take() { return std::move(text_); }
+  [[nodiscard]] std::vector<CausePart> take() { return std::move(parts_); }
 
  private:
   void add(const Clause& clause, std::string_view connective) {
@@ -210,8 +210,8 @@ class SentenceWriter {
       connective = pattern.substr(0, own);
       pattern.remove_prefix(own);
     }
-    const bool is_first = text_.empty();
-    if (!is_first) text_ += connective;
+    const bool is_first = parts_.empty();
+    if (!is_first) parts_.push_back({std::string(connective)});
     starts_sentence_ = !is_first && connective == kFullStop;
     if (starts_sentence_) ++sentences_;
     if (introduces_write(clause.link)) {
@@ -219,8 +219,9 @@ class SentenceWriter {
       write_sentence_ = sentences_;
     }
     // Names and users' text keep their case, so only the pattern's own first letter changes.
-    text_ += filled(clause, with_initial(pattern, /*is_capital=*/starts_sentence_),
-                    /*is_optional=*/false);
+    parts_.push_back({filled(clause, with_initial(pattern, /*is_capital=*/starts_sentence_),
+                             /*is_optional=*/false),
+                      clause.link});
   }
 
   [[nodiscard]] std::string filled(const Clause& clause, std::string_view pattern,
@@ -283,7 +284,7 @@ class SentenceWriter {
     return (is_capital ? "The " : "the ") + noun_of(request);
   }
 
-  std::string text_;
+  std::vector<CausePart> parts_;
   std::size_t sentences_ = 0;
   bool starts_sentence_ = false;
   std::optional<CitedRequest> write_;  // The write that the cause follows.
@@ -385,24 +386,30 @@ void add_losses(const std::vector<Clause>& clauses, MonotonicTime acknowledged,
     }
     SentenceWriter writer;
     writer.add({&each, 1}, nullptr);
-    loss.text = writer.take();
+    loss.text = join(writer.take(), "", &CausePart::text);
   }
 }
 
 }  // namespace
 }  // namespace cause_rendering
 
-std::string cause_text(const FailureCause& cause) {
+std::vector<CausePart> cause_parts(const FailureCause& cause) {
   std::vector<cause_rendering::Clause> clauses = cause_rendering::forest_of(cause.links);
   cause_rendering::merge_replicas(clauses);
   std::vector<cause_rendering::Clause> said;
   cause_rendering::drop_repeats(clauses, said);
   cause_rendering::SentenceWriter writer;
   writer.add(clauses, nullptr);
-  const std::string links = writer.take();
+  std::vector<CausePart> parts = writer.take();
   const std::string reruns = cause_rendering::reruns_text(cause);
-  if (links.empty() || reruns.empty()) return links + reruns;
-  return links + ". " + cause_rendering::with_initial(reruns, /*is_capital=*/true);
+  if (reruns.empty()) return parts;
+  parts.push_back(
+      {parts.empty() ? reruns : ". " + cause_rendering::with_initial(reruns, /*is_capital=*/true)});
+  return parts;
+}
+
+std::string cause_text(const FailureCause& cause) {
+  return join(cause_parts(cause), "", &CausePart::text);
 }
 
 std::vector<std::string> named_steps(const FailureCause& cause) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,14 @@ namespace rejoin {
 
 // Returns the links and the result of the reruns as sentences, without the final full stop.
 [[nodiscard]] std::string cause_text(const FailureCause& cause);
+
+// A piece of that text. It is either the clause of a link, or what stands between such clauses.
+struct CausePart {
+  std::string text{};
+  std::optional<CauseLink> link{};
+};
+// Returns the pieces whose concatenation is cause_text.
+[[nodiscard]] std::vector<CausePart> cause_parts(const FailureCause& cause);
 
 // Returns the labels of all steps that cause_text names.
 [[nodiscard]] std::vector<std::string> named_steps(const FailureCause& cause);

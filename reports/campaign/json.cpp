@@ -1,5 +1,6 @@
 // Searches and their history as JSON, for scripts and for the pages (page/src/data.ts).
 #include <algorithm>
+#include <span>
 
 #include "model/release.hpp"
 #include "reports/campaign/campaign.hpp"
@@ -132,6 +133,30 @@ Json page_failure_json(const FailureGroup& group) {
           {"shrunk", or_null(group.shrunk_to)}};
 }
 
+// The saved failures of earlier searches that still fail.
+Json page_replayed_json(const CampaignRecord& record) {
+  Json out = Json::array();
+  for (const ReplayedFailure& each : record.replayed) {
+    if (each.reproduce.empty()) continue;
+    out.push_back({{"signature", each.slug},
+                   {"says", symptom_above(each.cause, each.says)},
+                   {"cause", cause_paragraphs(each.cause)},
+                   {"file", each.file},
+                   {"command", each.reproduce}});
+  }
+  return out;
+}
+
+Json page_other_json(const CampaignRecord& record) {
+  return {{"scenario", record.scenario},
+          {"file", record.file},
+          {"is_regression", record.is_regression},
+          {"verdict", verdict_of(record)},
+          {"why_inconclusive", why_inconclusive(record)},
+          {"failures", array_of(all_groups(record), page_failure_json)},
+          {"replayed", page_replayed_json(record)}};
+}
+
 Json checked_json(const CheckedReport& checked) {
   const auto row_json = [](const std::vector<Cell>& row) { return array_of(row, &Cell::text); };
   return {{"caption", checked.table.rows.empty() ? checked.line : checked.caption},
@@ -192,7 +217,9 @@ Json page_json(const CampaignRecord& record, std::string_view version) {
           {"stopped", record.stopped},
           {"inconclusive", failed(record) || verdict_of(record) == "interrupted"},
           {"why_inconclusive", record.broke_off ? "" : why_inconclusive(record)},
+          {"verdict", verdict_of(record)},
           {"regressions", regressions},
+          {"replayed", page_replayed_json(record)},
           {"unknown", record.unknown},
           {"checked", checked_json(checked_report(record, true))},
           {"all_checked", checked_json(checked_report(record, false))},
@@ -262,6 +289,18 @@ std::string campaign_json(const std::vector<CampaignRecord>& records) {
 
 std::string campaign_page_json(const CampaignRecord& record, std::string_view version) {
   return dumped(campaign_report::page_json(record, version));
+}
+
+std::string campaign_page_json(const std::vector<CampaignRecord>& records,
+                               const FailurePages& pages, std::string_view version) {
+  Json out = campaign_report::page_json(records.front(), version);
+  out["others"] = array_of(std::span(records).subspan(1), campaign_report::page_other_json);
+  // The data of a run stays text, which the page parses only when it opens that run.
+  Json runs = Json::object();
+  for (const auto& [failure, page] : pages)
+    runs[std::to_string(failure.first) + "/" + failure.second] = page;
+  out["runs"] = std::move(runs);
+  return dumped(out);
 }
 
 std::string project_history_json(const std::vector<ProjectHistory>& all, const std::string& top) {

@@ -421,6 +421,8 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
           {"path_words",
            array_of(record.vary, [](const VariedPath& each) { return condition_name(each.path); })},
           {"disqualified", disqualified},
+          {"strategy_words", record.strategy_words},
+          {"incident_words", record.incident_words},
           {"settings", record.settings},
           {"command", compare_command(record)}};
 }

@@ -12,6 +12,8 @@
 #include "reports/json.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/failures.hpp"
+#include "reports/run/page_incident.hpp"
+#include "reports/run/page_values.hpp"
 #include "reports/run/transactions.hpp"
 #include "reports/run/units.hpp"
 #include "reports/scope.hpp"
@@ -89,9 +91,13 @@ Json nodes_json(const RunRecord& record, const RunEvents& events) {
 
 // Which keys are told of, with all that was done with them: first those that something went wrong
 // with, then those of read steps, then in order of their first operation.
-std::set<Key> chosen_keys(const RunRecord& record, const RunEvents& events,
-                          const PageLimits& limits) {
+std::vector<Key> chosen_keys(const RunRecord& record, const RunEvents& events,
+                             const std::set<RequestId>& cited, const PageLimits& limits) {
   std::vector<Key> order;
+  for (const Operation& operation : record.history) {
+    if (cited.contains(operation.id) && operation.kind != OperationKind::transaction)
+      order.push_back(operation.key);
+  }
   for (const Operation& operation : record.history) {
     if (events.stale_reads.contains(operation.id)) order.push_back(operation.key);
   }
@@ -103,11 +109,12 @@ std::set<Key> chosen_keys(const RunRecord& record, const RunEvents& events,
     order.push_back(operation.key);
     ++operations[operation.key];
   }
-  std::set<Key> out;
+  std::vector<Key> out;
+  std::set<Key> taken;
   std::size_t shown = 0;
   std::size_t held = 0;
   for (const Key& key : order) {
-    if (key.empty() || out.contains(key)) continue;
+    if (key.empty() || taken.contains(key)) continue;
     std::size_t spans = 0;
     if (const auto store = events.stores.find(key); store != events.stores.end()) {
       for (const auto& [node, list] : store->second.replicas) spans += list.size();
@@ -116,7 +123,8 @@ std::set<Key> chosen_keys(const RunRecord& record, const RunEvents& events,
     if (!fits && !out.empty()) continue;
     shown += operations[key];
     held += spans;
-    out.insert(key);
+    taken.insert(key);
+    out.push_back(key);
   }
   return out;
 }
@@ -143,8 +151,8 @@ Json operation_json(const Operation& operation, const RunEvents& events) {
 
 // Of one key alone there may be more than fit: what went wrong, then what was first.
 Json operations_json(const RunRecord& record, const RunEvents& events, const PageLimits& limits,
-                     const std::set<Key>& keys) {
-  std::set<RequestId> wanted;
+                     const std::set<Key>& keys, const std::set<RequestId>& cited) {
+  std::set<RequestId> wanted = cited;
   for (const auto& [read, stale] : events.stale_reads) {
     if (wanted.size() + 2 > limits.operations) break;
     wanted.insert(read);
@@ -159,7 +167,8 @@ Json operations_json(const RunRecord& record, const RunEvents& events, const Pag
   }
   Json out = Json::array();
   for (const Operation& operation : record.history) {
-    if (wanted.contains(operation.id)) out.push_back(operation_json(operation, events));
+    if (wanted.contains(operation.id) && operation.kind != OperationKind::transaction)
+      out.push_back(operation_json(operation, events));
   }
   return out;
 }
@@ -208,8 +217,8 @@ Json transaction_json(const Operation& operation) {
 
 // If not all fit: those that violations name, and then the first.
 Json transactions_json(const RunRecord& record, const RunTransactions& index,
-                       const PageLimits& limits) {
-  std::set<RequestId> wanted;
+                       const PageLimits& limits, const std::set<RequestId>& cited) {
+  std::set<RequestId> wanted = cited;
   const auto want = [&](const Operation& operation) {
     if (wanted.size() < limits.operations) wanted.insert(operation.id);
   };
@@ -237,8 +246,11 @@ Json violations_json(const RunRecord& record, const RunTransactions& index,
                                 {"key", or_null(violation.key)},
                                 {"expected", violation.expected},
                                 {"says", violation.says},
+                                {"code", violation.code},
                                 {"evidence", violation.evidence}},
                                violation));
+    out.back()["requests"] =
+        array_of(requests_of(violation), [](RequestId id) { return to_name(id); });
     if (!index.is_of_model(violation)) continue;
     out.back()["transactions"] = array_of(index.named_by(violation),
                                           [](const Operation* each) { return to_name(each->id); });
@@ -378,6 +390,7 @@ std::vector<MonotonicTime> marks_of(const RunRecord& record, const RunEvents& ev
     out.push_back(step.completed);
   }
   for (const Violation& violation : record.violations) out.push_back(violation.at);
+  for (const auto& [name, cause] : record.cause_details) out.push_back(cause.symptom.at);
   for (const Operation& operation : record.history) {
     if (operation.returned && events.stale_reads.contains(operation.id)) {
       out.push_back(*operation.returned);
@@ -392,24 +405,27 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
                           const RunPageOptions& options) {
   const PageLimits& limits = options.limits;
   const std::vector<MonotonicTime> marks = marks_of(record, events);
+  const std::vector<RunFailure> failures = ordered_failures(record);
+  Json causes = causes_json(record, events, failures);
   thin(events, {.messages = limits.messages, .facts = limits.facts}, marks);
   for (auto& spans : events.spans) events.hidden.spans += join(spans, limits.spans_a_node);
   const Strings strings(events, marks, limits.text_bytes);
-  const std::set<Key> keys = chosen_keys(record, events, limits);
-  Json out = with_room(head_json(record, options));
-  const std::vector<RunFailure> failures = ordered_failures(record);
-  for (auto& [id, read] : events.stale_reads) read.why = cause_of_read(failures, id, read.why);
-  for (const RunFailure& each : failures) {
-    if (each.cause.empty()) continue;
-    out["causes"].push_back(
-        {{"failure", each.name}, {"symptom", each.symptom()}, {"text", each.cause}});
+  std::set<RequestId> cited;
+  for (const RequestId id : cited_requests(failures)) {
+    if (cited.size() < limits.operations / 2) cited.insert(id);
   }
+  const std::vector<Key> urgent_first = chosen_keys(record, events, cited, limits);
+  const std::set<Key> keys(urgent_first.begin(), urgent_first.end());
+  Json out = with_room(head_json(record, options));
+  for (auto& [id, read] : events.stale_reads) read.why = cause_of_read(failures, id, read.why);
+  if (!causes.empty()) out["causes"] = std::move(causes);
   out["hosts"] = events.hosts;
   out["nodeCount"] = events.nodes;
   out["labels"] = labels_json(record);
   out["nodes"] = nodes_json(record, events);
-  out["operations"] = operations_json(record, events, limits, keys);
+  out["operations"] = operations_json(record, events, limits, keys, cited);
   out["stores"] = stores_json(events, keys);
+  out["sightings"] = sightings_json(record, urgent_first, limits.held);
   const RunTransactions index(record);
   out["violations"] = violations_json(record, index, limits);
   out["messages"] = messages_json(events, strings);
@@ -432,9 +448,10 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
                    {"spans", events.hidden.spans},
                    {"ghosts", events.hidden.ghosts}};
   if (transactions != 0) {
-    out["transactions"] = transactions_json(record, index, limits);
+    out["transactions"] = transactions_json(record, index, limits, cited);
     out["hidden"]["transactions"] = transactions - out["transactions"].size();
   }
+  add_incident(out, record, events, keys, marks, limits);
   out["metrics"] = object_of(record.metrics, or_null);
   add_units(out, record.metrics);
   out["metric_words"] = Json::object();

@@ -22,6 +22,10 @@ struct PageLimits {
   std::size_t held = 6'000;          // spans of replicas, of whole keys
   std::size_t violations = 300;
   std::size_t text_bytes = 1'200'000;  // of decoded messages and facts
+  std::size_t latencies = 100'000;     // of each outcome; more are sampled
+  std::size_t log_lines = 2'000;
+  std::size_t faults = 2'000;
+  std::size_t tenures = 3'000;
 };
 
 struct RunPageOptions {

@@ -110,6 +110,10 @@ std::string run(const Setup& setup, const Loaded& loaded, bool messages, const T
                                 .costs = true,
                                 .incidents = true};
   RunRecord record = sim::run(loaded.schedule, options);
+  // The path of a failing write needs the messages, which cost little in a short run.
+  constexpr std::uint64_t kFewMessages = 20'000;
+  if (!messages && !record.violations.empty() && record.messages <= kFewMessages)
+    return run(setup, loaded, /*messages=*/true, tell);
   sim::explain(loaded.schedule, options, unexplained, record);
   sim::add_causes(loaded.schedule, {.expectations = setup.expectations}, record);
   return reports::run_page_json(

@@ -29,6 +29,7 @@
 #include "sim/app/outputs/run_sarif.hpp"
 #include "sim/app/outputs/seed_line.hpp"
 #include "sim/app/search/chronicle.hpp"
+#include "sim/app/search/failure_pages.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/app/search/regressions.hpp"
 #include "sim/app/search/spread.hpp"
@@ -76,7 +77,7 @@ std::string full_text(const Campaigns& all) {
 std::string page_of(const Campaigns& all) {
   if (all.empty()) return {};
   return reports::html_page(all.front().scenario + ", campaign",
-                            reports::campaign_page_json(all.front(), kVersion));
+                            reports::campaign_page_json(all, failure_pages(all), kVersion));
 }
 
 const Formats<Campaigns> kFormats = {

@@ -13,6 +13,7 @@
 #include "model/text/printable.hpp"
 #include "reports/comparison/words.hpp"
 #include "reports/terminal/errors.hpp"
+#include "sim/explore/compare/glossary.hpp"
 #include "sim/explore/compare/incidents.hpp"
 #include "sim/explore/compare/mixed.hpp"
 #include "sim/explore/compare/recovery.hpp"
@@ -575,6 +576,7 @@ tl::expected<Plan, std::string> plan_comparison(const CompareRequest& command,
     goal.minimize = "total_day_bytes";
   plan->scenarios = *std::move(scenarios);
   rank_by_recovery(*plan);
+  add_glossary(*plan);
   return plan;
 }
 

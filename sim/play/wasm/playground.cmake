@@ -32,7 +32,7 @@ endfunction()
 wasm_library(rejoin_scenario sim/scenario *)
 wasm_library(rejoin_explore sim/explore explain/* shrink/* signature trial)
 wasm_library(rejoin_reports reports cause/* diagram metric terminal/page run/failures run/run_page
-  run/transactions requests scope shell_word)
+  run/page_incident run/page_values run/transactions requests scope shell_word)
 wasm_library(rejoin_play sim/play *)
 # Small rather than fast, so that the page stays under 2 MB. Only the kernel is left out.
 foreach(library IN ITEMS distributions explore faults history invariants model play protocols reports
@@ -52,10 +52,12 @@ rejoin_link(engine.wasm ${REJOIN_CORE} rejoin_play rejoin_explore rejoin_reports
 target_link_options(engine.wasm PRIVATE -mexec-model=reactor
   LINKER:--export=rejoin_question,--export=rejoin_answer,--export=rejoin_call,--strip-all,--compress-relocations
   LINKER:--stack-first,-z,stack-size=4194304,--initial-memory=33554432,--max-memory=1073741824)
-# The linker cannot merge identical functions, of which templates make many.
+# The linker cannot merge identical functions, of which templates make many. The other passes make
+# the module compress better.
 add_custom_command(TARGET engine.wasm POST_BUILD
   COMMAND wasm-opt --enable-nontrapping-float-to-int --enable-sign-ext --enable-mutable-globals
-    --duplicate-function-elimination engine.wasm -o engine.wasm
+    --duplicate-function-elimination --remove-unused-module-elements --memory-packing --reorder-locals
+    --vacuum --duplicate-function-elimination --duplicate-function-elimination engine.wasm -o engine.wasm
   VERBATIM)
 
 # ---- The page --------------------------------------------------------------------------------------

@@ -85,6 +85,7 @@ EventRecorder::EventRecorder(const RunView& run, RunEvents& events, bool message
       kernel_(run.kernel),
       world_(run.world),
       times_(run.world),
+      cluster_(run, events),
       kinds_(events.kinds),
       keys_(events.keys),
       strings_(events.strings),
@@ -167,6 +168,7 @@ void EventRecorder::note_carried(std::uint32_t to, const Tag& tag, std::string_v
 void EventRecorder::on_send(MonotonicTime at, std::uint64_t event, Address from, Address to,
                             ByteView frame, const Tag& tag) {
   if (from == to) return;  // no network carries it
+  cluster_.on_message(host_of(from), host_of(to));
   if (!take_row()) {
     ++events_.hidden.messages;
     last_skipped_ = at;
@@ -360,6 +362,7 @@ void EventRecorder::on_end(const RunRecord& record) {
   }
   std::ranges::stable_sort(events_.ghosts, {}, &RunEvents::Ghost::at);
   times_.finish(record.virtual_end);
+  cluster_.finish(record.virtual_end);
   events_.spans = times_.spans();
   events_.hidden.spans += times_.joined();
   events_.stores = std::move(times_.stores());

@@ -26,6 +26,7 @@
 
 #include "model/records/run_events.hpp"
 #include "sim/run/base/observer.hpp"
+#include "sim/run/observers/cluster_times.hpp"
 #include "sim/run/observers/replica_times.hpp"
 
 namespace rejoin::sim {
@@ -62,6 +63,10 @@ class EventRecorder final : public RunObserver {
   [[nodiscard]] bool wants_trace() const override { return messages_; }
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override {
     times_.on_fact(at, source, fact);
+    cluster_.on_fact(at, source, fact);
+  }
+  void on_injected(const Step&, const std::string&, const Injection&) override {
+    cluster_.on_fault();
   }
   void on_end(const RunRecord& record) override;
   void on_event(const TraceEvent& event) override;
@@ -102,6 +107,7 @@ class EventRecorder final : public RunObserver {
   const Kernel& kernel_;
   const World& world_;
   ReplicaTimes times_;
+  ClusterTimes cluster_;
   Interner kinds_;
   Interner keys_;
   Interner strings_;

@@ -1,0 +1,269 @@
+#include "reports/run/page_incident.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "model/partition_map.hpp"
+#include "model/records/link_kind.hpp"
+#include "model/records/value_trace.hpp"
+#include "model/text/cause_text.hpp"
+#include "reports/run/page_values.hpp"
+#include "sim/history/transport.hpp"
+
+namespace rejoin::reports {
+
+namespace page_incident {
+namespace {
+
+// Returns the items that are nearest to a mark, in their own order.
+template <class Item, class TimeOf>
+std::vector<const Item*> nearest(const std::vector<Item>& items, TimeOf time_of,
+                                 const std::vector<MonotonicTime>& marks, std::size_t most) {
+  std::vector<std::pair<std::int64_t, std::size_t>> order;
+  order.reserve(items.size());
+  for (const Item& each : items)
+    order.emplace_back(distance_to(marks, time_of(each)), order.size());
+  // No two elements are equal, because each has its own index.
+  std::sort(order.begin(), order.end());
+  std::vector<bool> is_kept(items.size());
+  for (std::size_t i = 0; i < std::min(most, order.size()); ++i) is_kept[order[i].second] = true;
+  std::vector<const Item*> out;
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    if (is_kept[i]) out.push_back(&items[i]);
+  }
+  return out;
+}
+
+const Operation* find_operation(const RunRecord& record, RequestId id) {
+  const auto found = std::ranges::find(record.history, id, &Operation::id);
+  return found == record.history.end() ? nullptr : &*found;
+}
+
+// The write that the cause follows, or else the one that its read has missed.
+const Operation* failing_write(const RunRecord& record, const RunEvents& events,
+                               const FailureCause& cause) {
+  for (const CauseLink& link : cause.links) {
+    if (link.request &&
+        (link.kind == LinkKind::write || link.kind == LinkKind::unacknowledged_write))
+      return find_operation(record, link.request->id);
+  }
+  if (!cause.symptom.request) return nullptr;
+  const auto stale = events.stale_reads.find(cause.symptom.request->id);
+  if (stale != events.stale_reads.end()) return find_operation(record, stale->second.missed);
+  const Operation* const own = find_operation(record, cause.symptom.request->id);
+  const bool is_write =
+      own != nullptr && own->kind != OperationKind::read && own->kind != OperationKind::transaction;
+  return is_write ? own : nullptr;
+}
+
+Json part_json(const CausePart& part) {
+  Json out = {{"text", part.text}};
+  if (!part.link) return out;
+  const CauseLink& link = *part.link;
+  const auto name = [](Address host) { return to_name(host); };
+  out["link"] = {{"kind", link_name(link.kind)},
+                 {"at", or_null(link.at)},
+                 {"until", or_null(link.until)},
+                 {"hosts", array_of(link.hosts, name)},
+                 {"steps", link.steps},
+                 {"request", link.request ? Json(to_name(link.request->id)) : Json()},
+                 {"partition", link.partition ? Json(to_name(*link.partition)) : Json()}};
+  return out;
+}
+
+// A crash has no end of its own if a later step restarts its nodes.
+MonotonicTime end_of(const FaultRecord& fault, const RunRecord& record) {
+  std::optional<MonotonicTime> restarted;
+  for (const Outage& each : record.outages) {
+    if (each.step == fault.label) restarted = std::max(restarted.value_or(each.until), each.until);
+  }
+  return std::min(fault.until == kForever ? restarted.value_or(kForever) : fault.until,
+                  record.virtual_end);
+}
+
+Json fault_json(const FaultRecord& fault, const RunRecord& record) {
+  return {{"label", fault.label},
+          {"fault", fault.fault},
+          {"what", fault.what},
+          {"from", ns(fault.at)},
+          {"to", ns(end_of(fault, record))},
+          {"nodes", array_of(fault.nodes, or_null)}};
+}
+
+Json faults_json(const RunRecord& record, const std::vector<MonotonicTime>& symptoms,
+                 std::size_t most, Json& hidden) {
+  std::vector<FaultRecord> struck = record.faults;
+  std::erase_if(struck, [](const FaultRecord& each) { return each.touched == 0; });
+  const auto kept = nearest(
+      struck, [](const FaultRecord& each) { return each.at; }, symptoms, most);
+  hidden["faults"] = struck.size() - kept.size();
+  return array_of(kept, [&](const FaultRecord* each) { return fault_json(*each, record); });
+}
+
+// A page needs the leaders of the cluster, and of the partitions that it can be asked about.
+Json tenures_json(const RunRecord& record, const RunEvents& events, const std::set<Key>& keys,
+                  std::size_t most, Json& hidden) {
+  std::set<PartitionId> urgent;
+  const auto add = [&](std::set<PartitionId>& partitions, const Key& key) {
+    if (record.partitions != 0) partitions.insert(partition_of(key, record.partitions));
+  };
+  for (const auto& [name, cause] : record.cause_details) {
+    if (cause.symptom.request) add(urgent, cause.symptom.request->key);
+    for (const CauseLink& link : cause.links) {
+      if (link.partition) urgent.insert(*link.partition);
+      if (link.request) add(urgent, link.request->key);
+    }
+  }
+  std::set<PartitionId> others{PartitionId(0)};
+  for (const Key& key : keys) add(others, key);
+  Json out = Json::array();
+  std::uint64_t omitted = events.hidden.tenures;
+  for (const bool takes_urgent : {true, false}) {
+    for (const RunEvents::Tenure& each : events.tenures) {
+      const bool is_urgent = !each.partition || urgent.contains(*each.partition);
+      if (is_urgent != takes_urgent || (!is_urgent && !others.contains(*each.partition))) continue;
+      if (out.size() == most) {
+        ++omitted;
+        continue;
+      }
+      out.push_back({{"node", to_name(each.node)},
+                     {"partition", each.partition ? Json(to_name(*each.partition)) : Json()},
+                     {"epoch", each.epoch},
+                     {"from", ns(each.from)},
+                     {"to", ns(each.to)}});
+    }
+  }
+  hidden["tenures"] = omitted;
+  return out;
+}
+
+Json cut_json(const RunEvents::Cut* cut) {
+  const auto link = [](const auto& each) { return Json::array({each.first, each.second}); };
+  return {{"from", ns(cut->from)}, {"to", ns(cut->to)}, {"links", array_of(cut->links, link)}};
+}
+
+// The letters are those of Latencies in data.ts.
+char outcome_letter(const Operation& operation, const RunEvents& events) {
+  if (events.stale_reads.contains(operation.id)) return 's';
+  if (!operation.returned) return 'n';
+  if (operation.kind == OperationKind::transaction) {
+    const sim::history::Outcome outcome = sim::history::op_of(operation).outcome;
+    if (outcome == sim::history::Outcome::unknown) return 'n';
+    return outcome == sim::history::Outcome::ok ? 'o' : 'f';
+  }
+  if (operation.result == ResultKind::none) return 'n';
+  return operation.result == ResultKind::unavailable ? 'f' : 'o';
+}
+
+// If there are too many, every n-th operation of each outcome stays, so a rare outcome keeps all.
+Json latencies_json(const RunRecord& record, const RunEvents& events, std::size_t most,
+                    Json& hidden) {
+  std::string letters;
+  std::map<char, std::size_t> counts;
+  for (const Operation& each : record.history) letters += outcome_letter(each, events);
+  for (const char letter : letters) ++counts[letter];
+  std::map<char, std::size_t> seen;
+  Json gaps = Json::array();
+  Json took = Json::array();
+  std::string outcomes;
+  std::int64_t last_us = 0;
+  for (std::size_t i = 0; i < letters.size(); ++i) {
+    const std::size_t stride = (counts[letters[i]] + most - 1) / most;
+    if (seen[letters[i]]++ % stride != 0) continue;
+    const Operation& operation = record.history[i];
+    const std::int64_t invoked_us = ns(operation.invoked) / 1000;
+    gaps.push_back(invoked_us - std::exchange(last_us, invoked_us));
+    took.push_back((operation.returned.value_or(operation.invoked) - operation.invoked) / 1us);
+    outcomes += letters[i];
+  }
+  hidden["latencies"] = letters.size() - outcomes.size();
+  return {{"gap_us", std::move(gaps)}, {"took_us", std::move(took)}, {"outcomes", outcomes}};
+}
+
+Json log_json(const RunRecord& record, const std::vector<MonotonicTime>& marks, std::size_t most,
+              Json& hidden) {
+  constexpr std::size_t kLineBytesMax = 300;
+  const std::vector<LogLine>& lines = record.values ? record.values->log : record.log;
+  const auto kept = nearest(
+      lines, [](const LogLine& each) { return each.at; }, marks, most);
+  hidden["log"] = std::max<std::uint64_t>(record.log_lines, lines.size()) - kept.size();
+  return array_of(kept, [](const LogLine* each) {
+    const bool is_long = each->text.size() > kLineBytesMax;
+    return Json{{"at", ns(each->at)},
+                {"node", or_null(each->node)},
+                {"text", is_long ? each->text.substr(0, kLineBytesMax) + "..." : each->text}};
+  });
+}
+
+}  // namespace
+}  // namespace page_incident
+
+std::vector<RequestId> requests_of(const Violation& violation) {
+  std::vector<RequestId> out;
+  for (const EvidenceItem& item : violation.evidence_items) {
+    for (const RequestId id : item.requests) {
+      if (std::ranges::count(out, id) == 0) out.push_back(id);
+    }
+  }
+  return out;
+}
+
+std::vector<RequestId> cited_requests(const std::vector<RunFailure>& failures) {
+  std::vector<RequestId> out;
+  for (const RunFailure& each : failures) {
+    if (each.details != nullptr) {
+      if (each.details->symptom.request) out.push_back(each.details->symptom.request->id);
+      for (const CauseLink& link : each.details->links) {
+        if (link.request) out.push_back(link.request->id);
+      }
+    }
+    if (each.violation == nullptr) continue;
+    for (const RequestId id : requests_of(*each.violation)) out.push_back(id);
+  }
+  return out;
+}
+
+Json causes_json(const RunRecord& record, const RunEvents& events,
+                 const std::vector<RunFailure>& failures) {
+  Json out = Json::array();
+  for (const RunFailure& each : failures) {
+    if (each.cause.empty()) continue;
+    Json cause = {{"failure", each.name}, {"symptom", each.symptom()}, {"text", each.cause}};
+    if (each.details != nullptr) {
+      const FailureCause& details = *each.details;
+      cause["parts"] = array_of(cause_parts(details), page_incident::part_json);
+      cause["steps"] = named_steps(details);
+      cause["at"] = ns(details.symptom.at);
+      if (details.symptom.request) cause["request"] = to_name(details.symptom.request->id);
+      if (const Operation* const write = page_incident::failing_write(record, events, details)) {
+        cause["write"] = to_name(write->id);
+        cause["hops"] = hops_json(record, events, *write);
+      }
+    }
+    out.push_back(std::move(cause));
+  }
+  return out;
+}
+
+void add_incident(Json& page, const RunRecord& record, const RunEvents& events,
+                  const std::set<Key>& keys, const std::vector<MonotonicTime>& marks,
+                  const PageLimits& limits) {
+  std::vector<MonotonicTime> symptoms;
+  for (const auto& [name, cause] : record.cause_details) symptoms.push_back(cause.symptom.at);
+  std::ranges::sort(symptoms);
+  Json hidden = Json::object();
+  page["faults"] = page_incident::faults_json(record, symptoms, limits.faults, hidden);
+  page["tenures"] = page_incident::tenures_json(record, events, keys, limits.tenures, hidden);
+  const auto cuts = page_incident::nearest(
+      events.cuts, [](const RunEvents::Cut& each) { return each.from; }, symptoms, limits.faults);
+  page["cuts"] = array_of(cuts, page_incident::cut_json);
+  hidden["cuts"] = events.hidden.cuts + events.cuts.size() - cuts.size();
+  page["latencies"] = page_incident::latencies_json(record, events, limits.latencies, hidden);
+  page["log"] = page_incident::log_json(record, marks, limits.log_lines, hidden);
+  page["hidden"].update(hidden);
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,30 @@
+// The parts of a run's page that draw an incident: its causes, the faults, the leaders, the cut
+// links, the outcome of every operation and the programs' log. page/src/data.ts describes them.
+#pragma once
+
+#include <set>
+#include <vector>
+
+#include "model/records/run_events.hpp"
+#include "reports/json.hpp"
+#include "reports/run/failures.hpp"
+#include "reports/run/run_page.hpp"
+
+namespace rejoin::reports {
+
+// Returns the requests that the failures and their causes name, the most important first.
+[[nodiscard]] std::vector<RequestId> cited_requests(const std::vector<RunFailure>& failures);
+// Returns the requests in the evidence of a violation.
+[[nodiscard]] std::vector<RequestId> requests_of(const Violation& violation);
+
+// `events` must still have all its messages.
+[[nodiscard]] Json causes_json(const RunRecord& record, const RunEvents& events,
+                               const std::vector<RunFailure>& failures);
+
+// Adds the other parts to `page`, and counts what they leave out in its `hidden`. `keys` are those
+// whose operations the page has, and `marks` are the moments that matter.
+void add_incident(Json& page, const RunRecord& record, const RunEvents& events,
+                  const std::set<Key>& keys, const std::vector<MonotonicTime>& marks,
+                  const PageLimits& limits);
+
+}  // namespace rejoin::reports

@@ -1,0 +1,22 @@
+// The parts of a run's page that follow values: the messages that carried one write, and where the
+// values of an external system were seen. page/src/data.ts describes them.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "model/records/run_events.hpp"
+#include "reports/json.hpp"
+
+namespace rejoin::reports {
+
+// Of the messages with the write, it returns the first that arrived and the first that did not, for
+// each sender and receiver.
+[[nodiscard]] Json hops_json(const RunRecord& record, const RunEvents& events,
+                             const Operation& write);
+
+// Returns the sightings of whole keys, as far as `most` allows. The first key is always included.
+[[nodiscard]] Json sightings_json(const RunRecord& record, const std::vector<Key>& keys,
+                                  std::size_t most);
+
+}  // namespace rejoin::reports

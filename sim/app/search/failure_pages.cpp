@@ -1,0 +1,110 @@
+#include "sim/app/search/failure_pages.hpp"
+
+#include <optional>
+#include <string>
+
+#include "model/release.hpp"
+#include "reports/run/run_page.hpp"
+#include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shell.hpp"
+#include "sim/app/cli/terminal.hpp"
+#include "sim/app/guard.hpp"
+#include "sim/explore/explain/explain.hpp"
+#include "sim/explore/trial.hpp"
+#include "sim/explore/values/value_tracer.hpp"
+#include "sim/run/causes/why.hpp"
+#include "sim/scenario/yaml/tree.hpp"
+
+namespace rejoin::app {
+
+namespace failure_replay {
+namespace {
+
+// One file holds all of them, so each gets less than a page of its own would.
+constexpr reports::PageLimits kLimits{.messages = 3'000,
+                                      .facts = 1'500,
+                                      .operations = 1'500,
+                                      .spans_a_node = 500,
+                                      .held = 2'000,
+                                      .violations = 30,
+                                      .text_bytes = 300'000,
+                                      .latencies = 20'000,
+                                      .log_lines = 500};
+
+constexpr std::size_t kReplaysMax = 30;
+
+struct Replay {
+  std::string file{};
+  std::optional<std::uint64_t> seed{};  // The default is the seed of the file.
+  std::string invariant{};              // The page puts this failure first.
+  std::string command{};
+  REJOIN_FIELDS(file, seed, invariant, command)
+};
+
+// Returns nothing if the file no longer fails.
+std::string page_of(const Replay& replay) {
+  const auto jobs = load_open({.files = {replay.file}});
+  if (!jobs) return {};
+  const Job& job = jobs->front();
+  const Schedule schedule = job.schedule(replay.seed.value_or(job.first_seed));
+  RunEvents events;
+  std::vector<sim::WrongRead> unexplained;
+  const sim::RunOptions options{.dispatch = guarded_dispatch(),
+                                .events = &events,
+                                .unexplained = &unexplained,
+                                .costs = true,
+                                .incidents = true};
+  sim::RunOptions traced = options;
+  sim::ValueTracer tracer;
+  tracer.attach(schedule, traced);
+  RunRecord record = sim::run(schedule, traced);
+  tracer.add_to(record);
+  if (record.verdict == Verdict::pass) return {};
+  sim::explain(schedule, options, unexplained, record);
+  record.file = job.file;
+  record.saved_for = replay.invariant;
+  const sim::Tree* const found = job.scenario.tree().find("found");
+  if (record.saved_for.empty() && found != nullptr) {
+    if (const sim::Tree* const broke = found->find("broke")) record.saved_for = broke->text;
+  }
+  sim::add_causes(schedule, {.dispatch = guarded_dispatch()}, record);
+  return reports::run_page_json(
+      record, std::move(events),
+      {.version = std::string(kVersion), .command = replay.command, .limits = kLimits});
+}
+
+}  // namespace
+}  // namespace failure_replay
+
+reports::FailurePages failure_pages(const std::vector<CampaignRecord>& records) {
+  using failure_replay::Replay;
+  reports::FailurePages out;
+  sim::Workers worker({.count = 1}, [](ByteView task) {
+    return encode(failure_replay::page_of(decode<Replay>(task).value_or(Replay{})));
+  });
+  std::size_t replays = 0;
+  const auto add = [&](std::size_t record, const std::string& slug, const Replay& replay) {
+    if (replay.file.empty() || out.contains({record, slug}) || is_interrupted()) return;
+    if (++replays > failure_replay::kReplaysMax) return;
+    const auto answer = sim::ask(worker, encode(replay));
+    std::string page =
+        answer && !answer->death ? decode<std::string>(answer->reply).value_or("") : "";
+    if (!page.empty()) out[{record, slug}] = std::move(page);
+  };
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    const CampaignRecord& record = records[i];
+    for (const FailureGroup& each : all_groups(record)) {
+      // These would only kill another worker, the second after a long wait.
+      if (each.what == "crash" || each.what == "hang") continue;
+      add(i, each.slug,
+          record.is_regression ? Replay{record.file, each.first_seed, each.what, each.reproduce}
+                               : Replay{each.saved, {}, each.what, each.reproduce});
+    }
+    for (const ReplayedFailure& each : record.replayed) {
+      if (!each.reproduce.empty()) add(i, each.slug, {each.file, {}, {}, each.reproduce});
+    }
+  }
+  return out;
+}
+
+}  // namespace rejoin::app
