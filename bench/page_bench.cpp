@@ -1,5 +1,5 @@
 // The page of a run of 100,000 events: what recording it costs, what writing it does, and how large
-// it is. PAGE=FILE in the environment keeps it, for reports/page/test/paint.mjs.
+// it is. PAGE=FILE in the environment keeps it, for page.mjs.
 #include <benchmark/benchmark.h>
 
 #include <cstdlib>

@@ -56,7 +56,10 @@ export function zoom_control(timeline: Timeline, store: Store): HTMLElement {
     'div',
     { class: 'segmented zoom', role: 'group', 'aria-label': 'zoom' },
     button('−', 'zoom out (−)', () => timeline.zoom(1.6)),
-    button('+', 'zoom in (+)', () => timeline.zoom(1 / 1.6, store.state.cursor ?? undefined)),
-    button('all', 'show the whole run (0)', () => store.set({ from: null, to: null })),
+    button('+', 'zoom in (+)', () => timeline.zoom(1 / 1.6, timeline.cursor_time ?? undefined)),
+    button('reset', 'show the period that this view opens on', () =>
+      store.set({ from: null, to: null, cursor: null }),
+    ),
+    button('all', 'show the whole run (0)', () => timeline.show_all()),
   );
 }

@@ -4,10 +4,15 @@
 // An index counts from 0 into the list that its comment names; -1 stands for none.
 // Columns of one record are of equal length. Keys may be added; none is renamed.
 
+import type { CampaignData } from './campaign_data';
+import type { Cause, Cut, Fault, Latencies, Sighting, Tenure } from './incident/data';
 import type { Units } from './format';
 import type { CheckData } from './views/check';
 import type { ExplanationData } from './views/explanation';
 import type { HistoryData } from './views/history';
+
+export type * from './campaign_data';
+export type * from './incident/data';
 
 export type PageData = { units?: Units } & (
   RunData | ExplanationData | ComparisonData | CampaignData | HistoryData | CheckData
@@ -30,7 +35,7 @@ export interface RunData {
   /** The verdict in a sentence. */
   says: string;
   /** The causes of its failures. The first is the one that the terminal shows first. */
-  causes?: { failure: string; symptom: string; text: string }[];
+  causes?: Cause[];
   /** 32 hex digits. */
   digest: string;
   /** When the run ended. */
@@ -66,6 +71,19 @@ export interface RunData {
   facts: FactColumns;
   fact_kinds: string[];
   ghosts: Ghost[];
+  /** Those that touched something, in order of time. */
+  faults?: Fault[];
+  /**
+   * Of the cluster, and of the partitions of the page's keys. Those of one partition are in order
+   * of time.
+   */
+  tenures?: Tenure[];
+  cuts?: Cut[];
+  latencies?: Latencies;
+  /** Where the values of an external system were seen, in order of time. */
+  sightings?: { key: string; seen: Sighting[] }[];
+  /** What the programs of an external system wrote, in order of time. */
+  log?: { at: number; node: string | null; text: string }[];
   /** What was left out of these lists to keep the page small. */
   hidden: {
     messages: number;
@@ -76,6 +94,11 @@ export interface RunData {
     /** Spans of nodes that were joined with others, as the worst of them. */
     spans: number;
     ghosts: number;
+    faults?: number;
+    tenures?: number;
+    cuts?: number;
+    latencies?: number;
+    log?: number;
   };
   metrics: Record<string, number | null>;
   /** What each of them is called. */
@@ -220,6 +243,10 @@ export interface Finding {
   says: string;
   evidence: string[];
   diagram?: Diagram;
+  /** The way in which the invariant was violated, such as `not-found` or `G1a`. */
+  code?: string;
+  /** The standard name of the cycle in `diagram`. */
+  anomaly?: string;
 }
 
 export interface Violation extends Finding {
@@ -229,6 +256,8 @@ export interface Violation extends Finding {
   node: string | null;
   key: string | null;
   expected: boolean;
+  /** Ids of the operations in its evidence. */
+  requests?: string[];
   /** Ids of the transactions that it names; absent unless it is a violation of a model. */
   transactions?: string[];
 }
@@ -304,6 +333,9 @@ export interface Candidate {
   cost: number | null;
   /** Bytes by what they were for. Null for an external system. */
   ledger: Record<string, number> | null;
+  strategy: string;
+  /** By path. Null unless it is one of the file's candidates. */
+  settings?: Record<string, string> | null;
   /** `result` is `ok`, or the harm; `command` repeats the run that shows it. */
   incidents: { name: string; result: string; cause: string; evidence: string; command: string }[];
 }
@@ -339,6 +371,10 @@ export interface Question {
   raced: boolean;
   /** By strategy, the cells in which it does not qualify. */
   disqualified: number[][];
+  /** By strategy, what each of its mechanisms does. */
+  strategy_words?: string[][];
+  /** By name, the steps of an incident. */
+  incident_words?: Record<string, string[]>;
   /** The scenario as YAML, and the command that repeats the comparison. */
   settings: string;
   command: string;
@@ -490,89 +526,12 @@ export interface Summary {
   inconclusive: boolean;
 }
 
-/** A search through many seeds. */
 /** The share of seeds that checked each invariant. Without rows, the caption is a sentence. */
 export interface Checked {
   caption: string;
   columns: string[];
   rows: string[][];
   notes: string[];
-}
-
-export interface CampaignData {
-  kind: 'campaign';
-  rejoin: string;
-  scenario: string;
-  file: string;
-  /** What ran on the nodes; empty: the built-in node. */
-  system: string;
-  sync: string;
-  /** The first seed; 1 when absent. */
-  first?: Seed;
-  seeds: number;
-  failed: number;
-  vacuous: number;
-  /** Runs in a real second. */
-  per_second: number;
-  /** Why it ended before its last seed; empty: it did not. */
-  stopped?: string;
-  /** It did not pass, even if no seed failed. */
-  inconclusive?: boolean;
-  why_inconclusive?: string;
-  /** Seeds with the verdict UNKNOWN, and their groups. */
-  unknown?: number;
-  undecided?: CampaignData['failures'];
-  checked?: Checked;
-  all_checked?: Checked;
-  warnings?: string[];
-  /** Failures that were fixed and have returned. */
-  regressions?: { signature: string; story: string }[];
-  failures: {
-    signature: string;
-    invariant: string;
-    says: string;
-    /** The paragraphs that give its cause. */
-    cause?: string[];
-    seeds: number;
-    /** The first seed that showed it. */
-    first: Seed;
-    /** That seed ran a mutant, which only the saved file repeats. */
-    mutant?: boolean;
-    /** The file that was saved. */
-    file: string;
-    command: string;
-    /** To what it was shrunk, in words; null: it was not. */
-    shrunk: string | null;
-  }[];
-  /** Binned: the last seed of the bin, and how many seeds of the bin failed. */
-  rate: { seed: Seed; failed: number }[];
-  /** How often each fault was injected in each phase of the cluster. */
-  coverage: { fault: string; phase: string; n: number }[];
-  /** Seeds in which a node entered each phase, and strikes by fault and phase of the victim. */
-  strikes?: {
-    faults: string[];
-    entered: Record<string, number>;
-    struck: Record<string, Record<string, number>>;
-  };
-  /** A sentence on the mutants among the runs; empty: there were none. */
-  guidance?: string;
-  /** Of a hunt: each bug by random and then by guided search. `seconds` is the median. */
-  searches?: (CampaignData['planted'][number] & {
-    seconds: number;
-    guided: boolean;
-    swarms: boolean;
-  })[];
-  /** What no seed came through, and what makes seeds do so. */
-  unreached?: { what: string; how: string }[];
-  /** Seeds until a planted bug was found, over stretches of seeds. */
-  planted: {
-    bug: string;
-    invariant: string;
-    median: number;
-    p90: number;
-    found: number;
-    of: number;
-  }[];
 }
 
 /** A seed has 64 bits, so a long one is kept as its digits. A number would round it. */

@@ -30,10 +30,11 @@ export function bytes(n: number): string {
   return `${trim((n / 1024 ** unit).toPrecision(3))} ${['', 'KiB', 'MiB', 'GiB'][unit]}`;
 }
 
+/** Unlike `toLocaleString`, it is fast enough for the labels of every frame. */
+const grouped = (n: number): string => String(n).replace(/\B(?=(\d{3})+$)/g, ',');
+
 export const count = (n: number): string =>
-  Number.isInteger(n) || Math.abs(n) >= 1000
-    ? Math.round(n).toLocaleString('en-US')
-    : trim(n.toPrecision(4));
+  Number.isInteger(n) || Math.abs(n) >= 1000 ? grouped(Math.round(n)) : trim(n.toPrecision(4));
 
 const trim = (text: string): string =>
   text.includes('e')
@@ -63,3 +64,12 @@ export const sentence = (text: string | null): string =>
 export function outcome(result: string): string {
   return result === 'unavailable' ? 'refused' : result.replace('-', ' ');
 }
+
+/** `node-1, node-2`, or the first few and how many more there are. */
+export const name_list = (names: string[]): string =>
+  names.length > 4
+    ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more`
+    : names.join(', ');
+
+export const seed_text = (seed: number | string | bigint): string =>
+  BigInt(seed).toLocaleString('en-US');

@@ -138,7 +138,7 @@ function act(w: Wiring, key: string, shift: boolean): boolean {
       return true;
     case '+':
     case '=':
-      timeline?.zoom(1 / 1.6, store.state.cursor ?? undefined);
+      timeline?.zoom(1 / 1.6, timeline.cursor_time ?? undefined);
       return !!timeline;
     case '-':
       timeline?.zoom(1.6, store.state.cursor ?? undefined);
@@ -148,7 +148,7 @@ function act(w: Wiring, key: string, shift: boolean): boolean {
       timeline?.pan(key === ']' ? 0.2 : -0.2);
       return !!timeline;
     case '0':
-      if (timeline) store.set({ from: null, to: null });
+      timeline?.show_all();
       return !!timeline;
     default:
       return false;
@@ -157,8 +157,8 @@ function act(w: Wiring, key: string, shift: boolean): boolean {
 
 // A hundredth of what is shown, or, with shift, the next moment of the view.
 function step(w: Wiring, way: 1 | -1, shift: boolean): number {
-  const { cursor, from, to } = w.store.state;
-  const [low, high] = [from ?? 0, to ?? w.end];
+  const cursor = w.current().timeline!.cursor_time;
+  const [low, high] = w.current().timeline!.window();
   const now = cursor ?? (way > 0 ? low : high);
   if (shift) {
     const moments = [...(w.current().moments?.() ?? [])].sort((a, b) => a - b);

@@ -1,6 +1,6 @@
 // The page of a run, a comparison or a campaign: shows the data that it holds.
 
-import { load, type PageData } from './data';
+import { load, parse, type PageData } from './data';
 import type { Tab } from './view';
 import { Report, run_tabs } from './report';
 import { campaign } from './views/campaign';
@@ -29,7 +29,20 @@ function tabs_of(data: PageData): Tab[] {
 const page = document.getElementById('page')!;
 try {
   const data = load();
-  new Report(page).show(data, tabs_of(data));
+  const report = new Report(page);
+  let opened: string | null | undefined;
+  // The page of a search also holds the runs of its failures.
+  const follow = (): void => {
+    const { failure } = report.store.state;
+    if (failure === opened) return;
+    if (opened !== undefined) scrollTo(0, 0);
+    opened = failure;
+    const runs = (data.kind === 'campaign' && data.runs) || {};
+    const shown = Object.hasOwn(runs, failure ?? '') ? parse<PageData>(runs[failure!]) : data;
+    report.show(shown, tabs_of(shown));
+  };
+  report.store.listen(follow);
+  follow();
 } catch (error) {
   page.textContent = `This report cannot be shown: ${error instanceof Error ? error.message : String(error)}`;
 }

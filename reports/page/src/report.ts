@@ -5,6 +5,8 @@ import type { Make, Tab, View } from './view';
 import { axis_control, zoom_control } from './controls';
 import { command, h, redraw } from './dom';
 import { count, moment, plural, units } from './format';
+import { main_cause } from './incident/headline';
+import { story_of } from './incident/story';
 import { help_sheet, listen } from './keyboard';
 import { search } from './search';
 import { Store, initial, type State } from './state';
@@ -16,31 +18,17 @@ import { numbers } from './views/numbers';
 import { spacetime } from './views/spacetime';
 import { strip } from './views/strip';
 import { transactions } from './views/transactions';
-import { has_violations_tab, main_cause, violations } from './views/violations';
+import { has_violations_tab, is_checked_late, violations } from './views/violations';
 
 function first_state(data: PageData): State {
   if (data.kind !== 'run') return initial;
-  const stale = data.operations.find((op) => op.stale);
-  const key = stale?.key ?? data.violations.find((v) => v.key && !v.transactions)?.key ?? null;
+  const { key, violation } = story_of(data);
   return {
     ...initial,
     key,
-    scope: data.violations.length ? 'past' : 'all',
-    axis: data.violations.length ? 'fold' : 'time',
+    scope: violation && !is_checked_late(data, violation) ? 'past' : 'all',
+    axis: violation ? 'fold' : 'time',
   };
-}
-
-function staleness(run: RunData, store: Store): View {
-  const view = strip(run, store);
-  view.element.prepend(
-    h(
-      'div',
-      { class: 'bar head' },
-      h('p', { class: 'about' }, run.about),
-      zoom_control(view.timeline!, store),
-    ),
-  );
-  return view;
 }
 
 function one_key(run: RunData, store: Store): View {
@@ -64,25 +52,30 @@ export function run_tabs(run: RunData): Tab[] {
     tabs.push({ id, title, make: (store) => make(run, store) });
   };
   const has_keys = !run.transactions || run.operations.length > 0 || run.stores.length > 0;
-  if (has_violations_tab(run)) add('violations', 'Violations', violations);
+  // The graph explains an anomaly of transactions better than the timeline does.
+  const starts_with_graph = story_of(run).violation?.diagram?.kind === 'cycle';
+  if (starts_with_graph) add('violations', 'Violations', violations);
+  add('strip', 'Timeline', strip);
+  if (!starts_with_graph && has_violations_tab(run)) add('violations', 'Violations', violations);
   if (run.transactions) add('operations', 'Operations', transactions);
-  add('strip', has_keys ? 'Staleness' : 'Nodes', staleness);
   if (has_keys) add('key', 'One key', one_key);
   add('spacetime', 'Messages', spacetime);
   add('numbers', 'Metrics', numbers);
   return tabs;
 }
 
-function headline(data: PageData): HTMLElement {
+const scope_note = (run: RunData): HTMLElement | null =>
+  run.scope?.length ? h('small', { class: 'scope' }, run.scope.join(' ')) : null;
+
+function headline(data: PageData, store: Store): HTMLElement {
   if (data.kind === 'run')
     return h(
       'div',
       { class: 'headline' },
+      store.state.failure !== null && h('a', { href: '#', class: 'back' }, '← search'),
       h('span', { class: `verdict ${data.verdict}` }, data.verdict),
       h('h1', {}, data.scenario),
       h('p', {}, data.says),
-      main_cause(data),
-      data.scope?.length ? h('small', { class: 'scope' }, data.scope.join(' ')) : null,
     );
   if (data.kind === 'check') return check_headline(data);
   if (data.kind === 'history') return history_headline(data);
@@ -111,12 +104,22 @@ function headline(data: PageData): HTMLElement {
       ),
     );
   }
+  const failing = data.others?.filter((each) => each.verdict !== 'pass') ?? [];
+  const verdicts = [data.verdict ?? data.kind, ...failing.map((each) => each.verdict)];
+  const verdict = verdicts.includes('fail')
+    ? 'fail'
+    : (verdicts.find((each) => each !== 'pass') ?? 'pass');
+  const others = failing.length ? `, and ${plural(failing.length, 'other file')} did not pass` : '';
   return h(
     'div',
     { class: 'headline' },
-    h('span', { class: 'verdict' }, data.kind),
+    h('span', { class: `verdict ${verdict}` }, verdict),
     h('h1', {}, data.scenario),
-    h('p', {}, `${count(data.failed)} of ${plural(data.seeds, 'seed')} failed; ${what_ran(data)}`),
+    h(
+      'p',
+      {},
+      `${count(data.failed)} of ${plural(data.seeds, 'seed')} failed${others}; ${what_ran(data)}`,
+    ),
   );
 }
 
@@ -132,10 +135,17 @@ function cluster_words(run: RunData): string {
   return `${nodes}, ${plural(run.partitions, 'partition')}, ${copies} of each key; ${what_ran(run)}; versions: ${run.versions}`;
 }
 
+/**
+ * A pass is only as good as its checks, so they are named here. A failure has them in the footer.
+ */
+const run_summary = (run: RunData, store: Store): HTMLElement =>
+  h('div', { class: 'summary' }, main_cause(run, store), run.verdict !== 'fail' && scope_note(run));
+
 function run_facts(run: RunData): HTMLElement {
   return h(
     'footer',
     {},
+    run.verdict === 'fail' && scope_note(run),
     h('p', {}, `${cluster_words(run)}; ${moment(run.virtual_ns)} of virtual time`),
     h('p', {}, `seed ${run.seed}, digest ${run.digest}, rejoin ${run.rejoin}`),
     h('p', {}, command(run.command)),
@@ -180,12 +190,12 @@ export class Report {
         'button',
         {
           type: 'button',
+          title: `shortcut: ${i + 1}`,
           'data-view': id,
           'data-focus': `tab-${id}`,
           onclick: () => store.set({ view: id }, true),
         },
         title,
-        h('kbd', { 'aria-hidden': 'true' }, String(i + 1)),
       ),
     );
     const tools = h(
@@ -207,7 +217,8 @@ export class Report {
     };
     redraw(root, () => {
       root.replaceChildren(
-        h('header', {}, headline(data), tools),
+        h('header', {}, headline(data, store), tools),
+        ...(data.kind === 'run' ? [run_summary(data, store)] : []),
         ...(tabs.length > 1 ? [h('nav', { 'aria-label': 'views' }, ...buttons)] : []),
         main,
         data.kind === 'run'

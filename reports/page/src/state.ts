@@ -33,6 +33,10 @@ export interface State {
   figure: string | null;
   grow: string | null;
   by: string | null;
+  /** The failure of a search whose run is open. */
+  failure: string | null;
+  /** `all` unfolds the history of a key. */
+  operations: string | null;
 }
 
 export const initial: State = {
@@ -55,6 +59,8 @@ export const initial: State = {
   figure: null,
   grow: null,
   by: null,
+  failure: null,
+  operations: null,
 };
 
 const NUMBERS = ['cursor', 'from', 'to', 'event', 'cell'] as const;
@@ -70,6 +76,8 @@ const TEXTS = [
   'figure',
   'grow',
   'by',
+  'failure',
+  'operations',
 ] as const;
 
 /** The part after #. Only what differs from `base` is written. */

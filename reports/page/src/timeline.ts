@@ -27,6 +27,10 @@ export interface TimelineOptions {
   labels: Label[];
   end: number;
   name: string;
+  /** The period that it opens on. The default is the whole run. */
+  home?(): [number, number] | undefined;
+  /** Where the cursor stands until the reader moves it. */
+  resting_cursor?: number;
   axis(): Axis;
   height(): number;
   /** Room for names on the left, in pixels, given the whole width. */
@@ -38,6 +42,7 @@ export interface TimelineOptions {
 
 export const TOP = 46;
 const CANVAS_MAX = 32_000; // pixels high; browsers refuse more, so hundreds of nodes are less sharp
+const FLAG_SHIFT_MAX = 70; // pixels from the time of its step
 const FOOT = 22; // for the brackets of a folded axis
 
 export class Timeline {
@@ -62,9 +67,22 @@ export class Timeline {
     this.listen();
   }
 
-  private window(): [number, number] {
-    const { from, to } = this.o.store.state;
-    return from === null || to === null || to <= from ? [0, this.o.end] : [from, to];
+  /** The period in view. */
+  window(): [number, number] {
+    const { from, to, cursor } = this.o.store.state;
+    if (from !== null && to !== null && to > from) return [from, to];
+    const home = this.o.home?.();
+    return home && (cursor === null || (home[0] <= cursor && cursor <= home[1]))
+      ? home
+      : [0, this.o.end];
+  }
+
+  get cursor_time(): number | null {
+    return this.o.store.state.cursor ?? this.o.resting_cursor ?? null;
+  }
+
+  show_all(): void {
+    this.o.store.set(this.o.home?.() ? { from: 0, to: this.o.end } : { from: null, to: null });
   }
 
   draw(): void {
@@ -103,12 +121,13 @@ export class Timeline {
     ctx.clearRect(0, 0, width, height);
     const { scale } = this;
     this.ground(ctx, axis, scale);
+    this.steps(ctx, scale);
+    this.cursor(ctx, scale);
     redraw(this.svg, () => {
       this.svg.replaceChildren();
       this.o.draw(ctx, this.svg, scale);
     });
-    this.steps(ctx, this.scale);
-    this.cursor(ctx, this.scale);
+    if (this.o.store.state.cursor !== null) this.cursor(ctx, scale);
     this.canvas.dataset.frames = String(++this.frames);
   }
 
@@ -131,7 +150,16 @@ export class Timeline {
       ctx.fillStyle = colour('muted');
       const text = moment(t, axis.mode === 'time' ? step : 1e6);
       const half = ctx.measureText(text).width / 2;
-      ctx.fillText(text, Math.min(right + 12 - half, Math.max(left - 10 + half, x)), TOP - 15);
+      const middle = Math.min(right + 12 - half, Math.max(left - 10 + half, x));
+      // The cursor has its own time there.
+      const cursor = Math.min(
+        right - 20,
+        Math.max(left + 30, scale.x(this.cursor_time ?? -Infinity)),
+      );
+      const is_covered =
+        this.cursor_time !== null && this.cursor_time >= from && this.cursor_time <= to;
+      if (!is_covered || Math.abs(middle - cursor) > half + 34)
+        ctx.fillText(text, middle, TOP - 15);
     }
     this.brackets(ctx, axis, scale);
   }
@@ -158,54 +186,49 @@ export class Timeline {
     }
   }
 
-  // The steps of the scenario; those that fall together share a flag, which names the first of many.
+  // The steps of the scenario. Each has a flag of its own, which may give way to the one before it.
+  // A step without room for a flag has only a line, and its name shows on hovering.
   private steps(ctx: CanvasRenderingContext2D, scale: Scale): void {
     ctx.font = font(11, 600);
     ctx.textAlign = 'left';
     ctx.textBaseline = 'middle';
-    const flags: { x: number; names: string[] }[] = [];
-    const text_of = (names: string[]): string => {
-      const all = names.join(' ');
-      return names.length < 3 || ctx.measureText(all).width < 200
-        ? all
-        : `${names[0]} +${names.length - 1}`;
-    };
-    for (const label of this.o.labels) {
-      const x = scale.x(label.at);
-      if (x < scale.left - 1 || x > scale.right + 1) continue;
-      const last = flags.at(-1);
-      if (last && x < last.x + ctx.measureText(text_of(last.names)).width + 14)
-        last.names.push(label.label);
-      else flags.push({ x, names: [label.label] });
-      ctx.strokeStyle = colour('step');
-      ctx.setLineDash([2, 3]);
-      ctx.beginPath();
-      ctx.moveTo(Math.round(x) + 0.5, 16);
-      ctx.lineTo(Math.round(x) + 0.5, scale.height);
-      ctx.stroke();
-      ctx.setLineDash([]);
-    }
-    const width_of = (flag: (typeof flags)[0]): number =>
-      ctx.measureText(text_of(flag.names)).width + 8;
-    const left_of = (flag: (typeof flags)[0]): number =>
-      Math.min(flag.x, scale.width - width_of(flag) - 1);
-    // One that the right edge pushes back may reach the one before.
-    for (let i = flags.length - 1; i > 0; --i)
-      if (left_of(flags[i]) < left_of(flags[i - 1]) + width_of(flags[i - 1]) + 4)
-        flags[i - 1].names.push(...flags.splice(i, 1)[0].names);
-    for (const flag of flags) {
-      const text = text_of(flag.names);
-      const width = width_of(flag);
-      const at = left_of(flag);
+    let [free, last_x] = [0, -1];
+    const flags: string[] = [];
+    for (const { label, at } of this.o.labels) {
+      const x = Math.round(scale.x(at)) + 0.5;
+      if (at < scale.from || at > scale.to) continue;
+      if (x !== last_x) {
+        ctx.strokeStyle = colour('step');
+        ctx.setLineDash([2, 3]);
+        ctx.beginPath();
+        ctx.moveTo(x, 16);
+        ctx.lineTo(x, TOP - 22); // The times of the axis lie in the gap.
+        ctx.moveTo(x, TOP - 8);
+        ctx.lineTo(x, scale.height);
+        ctx.stroke();
+        ctx.setLineDash([]);
+        last_x = x;
+      }
+      const width = ctx.measureText(label).width + 8;
+      const left = Math.max(free, Math.min(x, scale.width - width - 1));
+      if (left > x + FLAG_SHIFT_MAX || left + width > scale.width) continue;
       ctx.fillStyle = colour('flag');
-      ctx.fillRect(Math.round(at), 2, width, 16);
+      ctx.fillRect(Math.round(left), 2, width, 16);
       ctx.fillStyle = colour('flag-ink');
-      ctx.fillText(text, Math.round(at) + 4, 10.5);
+      ctx.fillText(label, Math.round(left) + 4, 10.5);
+      free = left + width + 4;
+      flags.push(label);
     }
+    this.canvas.dataset.flags = JSON.stringify(flags);
+  }
+
+  private step_tip(x: number, scale: Scale): string {
+    const near = this.o.labels.filter((each) => Math.abs(scale.x(each.at) - x) < 12).slice(0, 5);
+    return near.map((each) => `${each.label}: ${each.what}`).join('; ');
   }
 
   private cursor(ctx: CanvasRenderingContext2D, scale: Scale): void {
-    const at = this.o.store.state.cursor;
+    const at = this.cursor_time;
     if (at === null) return;
     const x = scale.x(at);
     if (x < scale.left - 1 || x > scale.right + 1) return;
@@ -253,7 +276,8 @@ export class Timeline {
     u0 = Math.max(low, Math.min(u0, high - span));
     u1 = u0 + span;
     const whole = span >= (high - low) * 0.9999;
-    this.o.store.set(whole ? { from: null, to: null } : { from: axis.t(u0), to: axis.t(u1) });
+    if (whole) this.show_all();
+    else this.o.store.set({ from: axis.t(u0), to: axis.t(u1) });
   }
 
   private listen(): void {
@@ -317,7 +341,8 @@ export class Timeline {
   }
 
   private point({ x, y }: { x: number; y: number }): void {
-    const text = this.scale && this.o.hover?.(x, y, this.scale);
+    const text =
+      this.scale && (y < TOP ? this.step_tip(x, this.scale) : this.o.hover?.(x, y, this.scale));
     this.tip.hidden = !text;
     if (!text) return;
     this.tip.textContent = text;

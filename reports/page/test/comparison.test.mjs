@@ -84,7 +84,7 @@ test('a question is answered first, as text, and fits a phone', async () => {
     await text(page, 'section[aria-labelledby=assumptions] code'),
     asked.question.command,
   );
-  await page.locator('.recommendation summary').click();
+  for (const summary of await page.locator('.recommendation summary').all()) await summary.click();
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   await close();
 });

@@ -78,7 +78,7 @@ test('a run with transactions opens on its cycle, and lists them without a key',
   const data = with_transactions(fixture('t0-t5.json'));
   const { page, seen, close } = await open(browser, write_page('transactions', data).url);
   const texts = (selector) => page.locator(selector).allTextContents();
-  const tabs = ['Violations1', 'Operations2', 'Nodes3', 'Messages4', 'Metrics5'];
+  const tabs = ['Violations', 'Timeline', 'Operations', 'Messages', 'Metrics'];
   assert.deepEqual(await texts('nav button'), tabs);
   assert.deepEqual(await texts('.txn b'), ['client-1/700', 'client-1/701']);
   await page.click('text=show messages');

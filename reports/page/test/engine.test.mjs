@@ -39,8 +39,9 @@ test('the data of a run is that of its report; without messages, all the rest is
       'hidden',
     ];
     assert.deepEqual(but(light, ...rest), but(whole, ...rest));
-    assert.deepEqual([light.messages.sent, light.ghosts], [[], []]);
   }
+  const [passing] = ask('run', { file: T0_T5.file, changes: [['sync', 'merkle']] });
+  assert.deepEqual(passing.messages.sent, []);
 });
 
 test('a nemesis draws the same faults', { skip }, () => {

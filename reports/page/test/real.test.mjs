@@ -197,6 +197,17 @@ test(
       assert.equal(await page.locator(`${chart} .disqualified`).count(), 6, chart);
     assert.equal(await page.getByLabel('x axis').inputValue(), 'outage_day_bytes');
     assert.equal(await page.locator('svg.map .limit').count(), 1);
+    // The winner costs a two-thousandth of the dearest, and is still drawn to be seen.
+    const lines = await page.$$eval('[aria-labelledby=ledger] .log-bar i', (all) =>
+      all.map((each) => each.offsetWidth),
+    );
+    assert.ok(lines[0] > 30 && lines[0] < lines[1] && lines[1] < lines[2], `${lines}`);
+    assert.equal(await page.locator('[aria-labelledby=recommendation] table:visible').count(), 1);
+    const glossary = await page.locator('.glossary').innerText();
+    assert.match(
+      glossary,
+      /merkle-10s\s+merkle: Compares.*short-cut\s+.*node-3 is cut off from everyone for 5s/s,
+    );
     await close();
   },
 );
@@ -206,7 +217,7 @@ test('the page of a failure shows its cause below the verdict', { skip }, async 
   const words = ['run', 't0-t5', '--no-expect', '--format', 'json', '--out', `html=${file}`];
   const { causes } = JSON.parse(spawnSync(program, words, { encoding: 'utf8' }).stdout);
   const { page, close } = await open(browser, pathToFileURL(file).href);
-  const shown = await page.locator('.headline .main-cause p').last().textContent();
+  const shown = await page.locator('.main-cause p').last().textContent();
   assert.equal(shown, `Why: ${causes['no-stale-read']}.`);
   await close();
 });

@@ -135,7 +135,7 @@ test('a chosen message is decoded, with what came before it', async () => {
 });
 
 test('keys move the cursor, change views, search, and say what they do', async () => {
-  const { page, close } = await open(browser, url);
+  const { page, close } = await open(browser, `${url}#cursor=1000000000`);
   await page.keyboard.press('Shift+ArrowRight');
   await settle(page);
   assert.match(await page.locator('.now').textContent(), /node-1: /);

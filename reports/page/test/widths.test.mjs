@@ -76,7 +76,7 @@ test('on a phone every node of the step table is reached by a button that says t
   await page.locator('.table').focus();
   await page.keyboard.press('ArrowRight');
   await page.waitForFunction(() => document.querySelector('.table').scrollLeft > 50);
-  assert.equal(await page.locator('.now b').count(), 0);
+  assert.equal(await page.locator('.cluster h3').textContent(), 'The cluster at 58.869s');
   assert.deepEqual(seen.errors, []);
   await close();
 });

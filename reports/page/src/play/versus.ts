@@ -1,12 +1,15 @@
 // Two strategies on the same seed, one above the other, on one scale of time and of colour.
 
-import type { RunData } from '../data';
+import type { Operation, RunData } from '../data';
 import type { Store } from '../state';
 import type { View } from '../view';
 import { h } from '../dom';
 import { metric } from '../format';
 import { framed, plain_table, titled_row } from '../table';
-import { strip, worst_of } from '../views/strip';
+import { worst_of } from '../incident/lanes';
+import { Legend } from '../incident/legend';
+import { picture } from '../incident/picture';
+import { open_read } from '../views/strip';
 
 const METRICS = [
   'missing_reads',
@@ -33,7 +36,14 @@ function figures(runs: RunData[]): HTMLElement {
 export function versus(runs: RunData[], store: Store, look_at: (index: number) => void): View {
   const end = Math.max(...runs.map((run) => run.virtual_ns));
   const worst = Math.max(...runs.map(worst_of));
-  const strips = runs.map((run, i) => strip(run, store, { end, worst, opened: () => look_at(i) }));
+  const legend = new Legend();
+  const strips = runs.map((run, i) => {
+    const open = (read: Operation): void => {
+      open_read(store, read);
+      look_at(i);
+    };
+    return picture(run, store, open, { end, worst, legend });
+  });
   const rows = runs.flatMap((run, i) => {
     const onclick = (): void => {
       store.set({ view: 'strip' }, true);
@@ -48,7 +58,7 @@ export function versus(runs: RunData[], store: Store, look_at: (index: number) =
         h('p', {}, run.says),
         h('button', { type: 'button', class: 'quiet', onclick }, 'details →'),
       ),
-      strips[i].timeline!.element,
+      strips[i].timeline.element,
     ];
   });
   return {
@@ -56,11 +66,11 @@ export function versus(runs: RunData[], store: Store, look_at: (index: number) =
       'section',
       { class: 'view versus', 'aria-label': 'two strategies' },
       ...rows,
-      strips[0].element.querySelector('.legend'),
+      legend.element,
       figures(runs),
     ),
     timeline: strips[0].timeline,
-    moments: strips[0].moments,
-    update: () => strips.forEach((each) => each.update()),
+    moments: () => runs[0].labels.map((each) => each.at),
+    update: () => strips.forEach((each) => each.timeline.draw()),
   };
 }

@@ -2,11 +2,12 @@
 // faults met which phases, and how many seeds it takes to find bugs that were planted.
 
 import { scaleLinear, scaleLog } from 'd3-scale';
-import type { CampaignData, Seed } from '../data';
+import type { CampaignData } from '../data';
 import type { Make } from '../view';
-import { command, h, s } from '../dom';
-import { count } from '../format';
+import { h, s } from '../dom';
+import { count, seed_text } from '../format';
 import { heatmap } from '../table';
+import { failure_articles, other_files, replayed_articles } from './failures';
 import { checked } from './checked';
 import { regressions } from './history';
 import { searches, strikes } from './guidance';
@@ -14,8 +15,6 @@ import { searches, strikes } from './guidance';
 /** What stands between two backticks as code. */
 const with_code = (text: string): (string | HTMLElement)[] =>
   text.split('`').map((part, i) => (i % 2 ? h('code', {}, part) : part));
-
-const seed_text = (seed: Seed | bigint): string => BigInt(seed).toLocaleString('en-US');
 
 export const campaign: Make<CampaignData> = (data) => {
   const rate = h('div', { class: 'plot' });
@@ -123,30 +122,8 @@ export const campaign: Make<CampaignData> = (data) => {
     faults.map((fault) => [fault, phases.map((phase) => times(fault, phase))]),
   );
 
-  const articles = (groups: CampaignData['failures'] = []) =>
-    [...groups]
-      .sort((a, b) => b.seeds - a.seeds)
-      .map((f) =>
-        h(
-          'article',
-          { class: 'failure' },
-          h('div', { class: 'big' }, h('b', {}, count(f.seeds)), f.seeds === 1 ? 'seed' : 'seeds'),
-          h(
-            'div',
-            {},
-            h('h3', {}, f.invariant),
-            h('p', {}, f.says),
-            ...(f.cause ?? []).map((text) => h('p', {}, text)),
-            h(
-              'p',
-              { class: 'sub' },
-              `first seen with seed ${seed_text(f.first)}${f.mutant ? ' (a mutated input)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
-            ),
-            command(f.command),
-          ),
-        ),
-      );
-
+  const has_other_failures =
+    data.replayed?.length || data.others?.some((each) => each.verdict !== 'pass');
   const unreached = data.unreached ?? [];
   const fact = (n: string, what: string, bad = false): HTMLElement =>
     h('div', { class: bad ? 'fact bad' : 'fact' }, h('b', {}, n), h('span', {}, what));
@@ -175,15 +152,23 @@ export const campaign: Make<CampaignData> = (data) => {
       h(
         'h2',
         {},
-        data.failures.length ? 'Failures' : data.inconclusive ? 'No verdict' : 'No failures',
+        data.failures.length
+          ? 'Failures'
+          : data.inconclusive && !data.replayed?.length
+            ? 'No verdict'
+            : has_other_failures
+              ? 'No failing seeds'
+              : 'No failures',
       ),
       data.why_inconclusive ? h('p', {}, `No verdict, because ${data.why_inconclusive}.`) : null,
       ...(data.warnings ?? []).map((line) =>
         h('p', {}, h('b', {}, 'Warning: '), ...with_code(line)),
       ),
-      ...articles(data.failures),
+      ...failure_articles(data, data.failures),
+      ...replayed_articles(data, data.replayed),
+      ...other_files(data),
       data.undecided?.length ? h('h2', {}, 'Undecided seeds') : null,
-      ...articles(data.undecided),
+      ...failure_articles(data, data.undecided),
       ...checked(data),
       data.rate.length ? h('h2', {}, 'Failures by seed') : null,
       data.rate.length ? rate : null,

@@ -43,7 +43,7 @@ export const comparison: Make<ComparisonData> = (data, store) => {
       'section',
       { class: 'view comparison', 'aria-label': 'comparison' },
       verdict_head(data),
-      question && recommendation(question),
+      question && recommendation(data, question),
       question && ledgers(question),
       question && daily_traffic(question),
       question && costs?.element,

@@ -1,9 +1,11 @@
 // Traffic as a stacked bar for each candidate: the ledger of its cost, and all traffic of a day.
-// All conditions share one scale.
+// All conditions share one scale. Parts cannot be stacked on a logarithmic one, so there the length
+// of a line gives the total, and a bar of full width its shares.
 
 import type { Question } from '../data';
 import { h } from '../dom';
 import { metric } from '../format';
+import { log_scale, type LogScale } from '../log_scale';
 import { hue } from '../theme';
 
 interface Bar {
@@ -29,15 +31,21 @@ function swatch(part: number, width: string): HTMLElement {
   return element;
 }
 
-function stacked_bar(bar: Bar, most: number): HTMLElement {
-  const segments = bar.parts.map(([, size], i) => swatch(i, `${(100 * size) / most}%`));
+function stacked_bar(bar: Bar, most: number, log: LogScale | null): HTMLElement {
+  const whole = log ? total(bar) || 1 : most;
+  const segments = bar.parts.map(([, size], i) => swatch(i, `${(100 * size) / whole}%`));
   const parts = bar.parts.flatMap(([name, size]) => (size ? [`${name} ${bytes(size)}`] : []));
   const mark = bar.disqualified ? h('span', { class: 'bad' }, ' × disqualified') : null;
   return h(
     'li',
     { class: bar.disqualified ? 'disqualified' : null },
     h('span', {}, h('b', {}, bar.name), ` ${bytes(total(bar))}`, mark),
-    h('div', { class: 'stack', 'aria-hidden': 'true' }, ...segments),
+    h(
+      'div',
+      { class: log ? 'with-log' : null, 'aria-hidden': 'true' },
+      log?.bar(total(bar)),
+      h('div', { class: 'stack' }, ...segments),
+    ),
     h('span', { class: 'sub' }, parts.join(', ') + bar.remark),
   );
 }
@@ -47,6 +55,9 @@ function chart(id: string, title: string, groups: Group[]): HTMLElement | null {
   const all = groups.flatMap(({ bars }) => bars);
   const most = Math.max(0, ...all.map(total));
   if (most === 0) return null;
+  const log = log_scale(all.map(total), 'total_day_bytes');
+  const axis = (): HTMLElement | null =>
+    log && h('div', { class: 'with-log' }, log.axis(), h('span', { class: 'sub' }, 'shares'));
   const keys = all[0].parts.flatMap(([name], i) =>
     all.some((bar) => bar.parts[i][1] > 0) ? [h('li', {}, swatch(i, ''), name)] : [],
   );
@@ -55,7 +66,8 @@ function chart(id: string, title: string, groups: Group[]): HTMLElement | null {
       'div',
       {},
       condition && h('h3', {}, `With ${condition}`),
-      h('ol', {}, ...bars.map((bar) => stacked_bar(bar, most))),
+      axis(),
+      h('ol', {}, ...bars.map((bar) => stacked_bar(bar, most, log))),
     ),
   );
   return h(

@@ -1,5 +1,7 @@
-// One key's life: what clients did with it, then which version each replica held. Bars of one colour
-// are one write; an arrow leads from a stale read to the write that it should have seen.
+// One key's life: what clients did with it, then which version each replica held. Bars of one
+// colour are one write; an arrow leads from a stale read to the write that it should have seen. A
+// long history is folded: only the operations that prove a violation get bars, and the others share
+// a row of ticks.
 
 import type { Held, Operation, RunData } from '../data';
 import type { Make } from '../view';
@@ -9,6 +11,8 @@ import { linear, make_axis, type Axis } from '../axis';
 import { is_up } from '../condition';
 import { h, s } from '../dom';
 import { count, duration, moment, outcome, plural, sentence } from '../format';
+import { copies_of } from '../incident/copies';
+import { end_of, known_cause, proof_of, with_margins, type Period } from '../incident/story';
 import { fit_text, hatch, row_name } from '../paint';
 import { framed, plain_table } from '../table';
 import { colour, hue } from '../theme';
@@ -17,6 +21,10 @@ import { Timeline, TOP, font, type Scale } from '../timeline';
 const OPERATION = 30;
 const REPLICA = 40;
 const GAP = 34;
+const TICKS = 24; // the height of the row of folded operations
+const UNFOLDED_MAX = 12;
+const NODES_ALWAYS = 5;
+const OPEN_END = 22; // the width of an operation without an answer
 const CAUSES: Record<Held['cause'], string> = {
   foreground: 'written by the client',
   repair: 'copied by repair',
@@ -24,18 +32,46 @@ const CAUSES: Record<Held['cause'], string> = {
   crash: 'recovered after a crash',
 };
 
-/** Puts operations that overlap below each other. */
-function lanes(operations: Operation[], end: number): Map<string, number> {
+/**
+ * Puts operations that overlap below each other. A client that got no answer has given up by its
+ * next one.
+ */
+function lanes(operations: Operation[]): Map<string, number> {
   const free: number[] = [];
   const lane = new Map<string, number>();
   for (const op of operations) {
     let at = free.findIndex((until) => until <= op.invoked);
     if (at < 0) at = free.length;
-    free[at] = op.returned ?? end;
+    free[at] = end_of(op);
     lane.set(op.id, at);
   }
   return lane;
 }
+
+/** Without a violation, the last operations that were answered show how the key ended up. */
+function unfolded(all: Operation[], proof: Set<string>): Operation[] {
+  if (all.length <= UNFOLDED_MAX) return all;
+  const stale = all.find((op) => op.stale && proof.has(op.id));
+  const first = stale?.missed && proof.has(stale.missed) ? [stale.id, stale.missed] : [];
+  const cited = [...new Set([...first, ...proof])].slice(0, UNFOLDED_MAX);
+  if (cited.length) return all.filter((op) => cited.includes(op.id));
+  const answered = all.filter((op) => op.returned !== null);
+  return (answered.length ? answered : all).slice(-UNFOLDED_MAX / 2);
+}
+
+const legend = (): HTMLElement =>
+  h(
+    'ul',
+    { class: 'legend', 'aria-label': 'legend' },
+    ...[
+      ['write', 'write, and the copies of it'],
+      ['read', 'read, in the colour of the write that it saw'],
+      ['open', 'no answer'],
+      ['unsynced', 'not yet synced, or a tombstone'],
+      ['tick', 'folded operation'],
+      ['down', 'down'],
+    ].map(([name, says]) => h('li', {}, h('i', { class: `swatch ${name}` }), says)),
+  );
 
 export const key_life: Make<RunData> = (run, store) => {
   const by_id = new Map(run.operations.map((op) => [op.id, op]));
@@ -45,7 +81,12 @@ export const key_life: Make<RunData> = (run, store) => {
   const stale_keys = new Set(run.operations.filter((op) => op.stale).map((op) => op.key));
 
   let shown = '';
+  let shows_all = false;
+  let all: Operation[] = [];
   let operations: Operation[] = [];
+  let folded: Operation[] = [];
+  let home: Period | undefined;
+  let is_inferred = false;
   let clients: {
     name: string;
     operations: Operation[];
@@ -60,27 +101,43 @@ export const key_life: Make<RunData> = (run, store) => {
   let replicas_y = 0;
 
   function choose(key: string): void {
-    if (key === shown) return;
     shown = key;
-    operations = run.operations
-      .filter((op) => op.key === key)
-      .sort((a, b) => a.invoked - b.invoked);
-    replicas =
-      run.stores.find((st) => st.key === key)?.replicas ??
-      run.nodes.map((n) => ({ node: n.name, held: [] }));
-    writes = operations.filter((op) => !op.kind.includes('read')).map((op) => op.id);
+    shows_all = store.state.operations === 'all';
+    all = run.operations.filter((op) => op.key === key).sort((a, b) => a.invoked - b.invoked);
+    const proof = proof_of(run, key);
+    const few = new Set(unfolded(all, proof));
+    operations = shows_all ? all : [...few];
+    folded = shows_all ? [] : all.filter((op) => !few.has(op));
+    const ends = [...few].flatMap((op) => [op.invoked, end_of(op)]);
+    home =
+      few.size < all.length
+        ? with_margins([Math.min(...ends), Math.max(...ends)], run.virtual_ns)
+        : undefined;
+    const copies = copies_of(run, key);
+    is_inferred = copies.is_inferred;
+    // In a large cluster, most nodes have nothing to do with the key.
+    const asked = new Set([...few].map((op) => op.via));
+    replicas = run.nodes
+      .map(({ name }, i) => ({ node: name, held: copies.held[i] }))
+      .filter(
+        ({ node, held }) => run.nodes.length <= NODES_ALWAYS || held.length > 0 || asked.has(node),
+      );
+    // The writes in view get the first colours, which differ most.
+    writes = [...new Set([...few, ...all])]
+      .filter((op) => !op.kind.includes('read'))
+      .map((op) => op.id);
     for (const held of replicas.flatMap((r) => r.held))
       if (held.origin && !writes.includes(held.origin)) writes.push(held.origin);
     let y = TOP + 12;
     clients = [...new Set(operations.map((op) => op.client))].map((name) => {
       const mine = operations.filter((op) => op.client === name);
-      const lane = lanes(mine, run.virtual_ns);
+      const lane = lanes(mine);
       const rows = Math.max(...lane.values()) + 1;
       const client = { name, operations: mine, lane, lanes: rows, y };
       y += rows * OPERATION + 6;
       return client;
     });
-    replicas_y = y + GAP;
+    replicas_y = y + GAP + (folded.length ? TICKS : 0);
     axis_of = '';
   }
 
@@ -88,8 +145,11 @@ export const key_life: Make<RunData> = (run, store) => {
     const { axis: mode } = store.state;
     if (axis_of === `${mode} ${shown}`) return;
     axis_of = `${mode} ${shown}`;
-    const times = operations.flatMap((op) => [op.invoked, op.returned ?? run.virtual_ns]);
-    for (const held of replicas.flatMap((r) => r.held)) times.push(held.from, held.to);
+    const times = operations.flatMap((op) => [op.invoked, end_of(op)]);
+    const is_shown = new Set(operations.map((op) => op.id));
+    for (const held of replicas.flatMap((r) => r.held))
+      if (!folded.length || is_shown.has(held.origin ?? '')) times.push(held.from, held.to);
+    times.push(...(home ?? []));
     for (const node of run.nodes)
       node.spans.forEach((span, i) => {
         if (i > 0 && span.state !== node.spans[i - 1].state) times.push(span.from);
@@ -106,7 +166,7 @@ export const key_life: Make<RunData> = (run, store) => {
     const x = scale.x(op.invoked);
     return {
       x,
-      end: Math.max(x + 7, scale.x(op.returned ?? run.virtual_ns)),
+      end: op.returned === null ? x + OPEN_END : Math.max(x + 7, scale.x(op.returned)),
       y: client.y + client.lane.get(op.id)! * OPERATION,
     };
   };
@@ -154,9 +214,9 @@ export const key_life: Make<RunData> = (run, store) => {
         width: until - from,
         height: OPERATION - 12,
         rx: 2,
-        fill: read ? 'none' : fill,
+        fill: read || op.returned === null ? 'none' : fill,
         stroke: fill,
-        'stroke-width': read ? 2 : 0,
+        'stroke-width': read || op.returned === null ? 2 : 0,
         'stroke-dasharray': op.returned === null ? '4 3' : null,
       }),
     );
@@ -178,7 +238,7 @@ export const key_life: Make<RunData> = (run, store) => {
             y: y + 15,
             'text-anchor': before ? 'end' : 'start',
             class: op.stale ? 'bad' : null,
-            style: inside && !read ? 'fill:#fff;stroke:none' : null,
+            style: inside && !read && op.returned !== null ? 'fill:#fff;stroke:none' : null,
           },
           text,
         ),
@@ -245,7 +305,7 @@ export const key_life: Make<RunData> = (run, store) => {
       const [down] = falls;
       const until = down ? clip(down.from) : scale.right;
       ctx.fillStyle = colour('muted');
-      const text = 'no copy';
+      const text = is_inferred ? 'no value seen' : 'no copy';
       if (until - scale.left > 90) ctx.fillText(text, scale.left + 8, y + height / 2 + 0.5);
       const back = clip(life?.spans.at(-1)?.from ?? 0);
       if (!down || back <= clip(down.from)) return;
@@ -257,7 +317,7 @@ export const key_life: Make<RunData> = (run, store) => {
   // From the read, over what it should have seen, to the write.
   function draw_missed(svg: SVGSVGElement, scale: Scale, op: Operation): void {
     const write = op.missed ? by_id.get(op.missed) : undefined;
-    if (!write || write.key !== shown) return;
+    if (!write || !operations.includes(write)) return;
     const a = place(op, scale);
     const b = place(write, scale);
     if (a.x < scale.left || a.x > scale.right || b.x > scale.right || b.end < scale.left) return;
@@ -292,6 +352,7 @@ export const key_life: Make<RunData> = (run, store) => {
     labels: run.labels,
     end: run.virtual_ns,
     name: 'client operations on the key, and the version that each replica held',
+    home: () => home,
     axis: () => axis,
     height: () => replicas_y + REPLICA * replicas.length + 6,
     gutter: (width) => (width < 600 ? 62 : 92),
@@ -319,7 +380,7 @@ export const key_life: Make<RunData> = (run, store) => {
       for (const client of clients) {
         row_name(ctx, client.name, client.y + OPERATION / 2 - 3, scale.left - 6);
         const seen = client.operations.filter(
-          (op) => op.invoked <= scale.to && (op.returned ?? run.virtual_ns) >= scale.from,
+          (op) => op.invoked <= scale.to && end_of(op) >= scale.from,
         );
         // Elements for some hundred; a key with more is drawn closer first.
         const few = seen.slice(0, 600).sort((a, b) => Number(b.stale) - Number(a.stale));
@@ -330,6 +391,14 @@ export const key_life: Make<RunData> = (run, store) => {
         }
         for (const op of few) draw_operation(svg, scale, op, boxes);
         if (seen.length > few.length) left_out += seen.length - few.length;
+      }
+      if (folded.length) {
+        const y = replicas_y - TICKS;
+        row_name(ctx, 'others', y + 5, scale.left - 6);
+        ctx.fillStyle = colour('faint');
+        for (const { invoked } of folded)
+          if (invoked >= scale.from && invoked <= scale.to)
+            ctx.fillRect(scale.x(invoked), y, 1.5, 10);
       }
       hidden.textContent = left_out
         ? `${count(left_out)} more operations are in view: zoom in to see them.`
@@ -345,12 +414,19 @@ export const key_life: Make<RunData> = (run, store) => {
       if (!replica || x < scale.left || y < replicas_y) return null;
       const at = scale.t(x);
       const held = replica.held.find((v) => v.from <= at && at < v.to);
-      if (!held?.origin) return `${replica.node} at ${moment(at)}: no copy of ${shown}`;
+      if (!held?.origin)
+        return `${replica.node} at ${moment(at)}: no copy of ${shown}${
+          is_inferred ? ' was seen' : ''
+        }`;
       const durable =
         held.durable_from === null
           ? 'never synced to disk'
           : `synced to disk after ${duration(held.durable_from - held.from)}`;
-      return `${replica.node} at ${moment(at)}: ${held.deleted ? 'the tombstone of ' : ''}${held.origin}, since ${moment(held.from)}, ${CAUSES[held.cause]}, ${durable}`;
+      return `${replica.node} at ${moment(at)}: ${held.deleted ? 'the tombstone of ' : ''}${
+        held.origin
+      }, since ${moment(held.from)}, ${
+        is_inferred ? 'as last seen' : CAUSES[held.cause]
+      }, ${durable}`;
     },
   });
 
@@ -379,6 +455,8 @@ export const key_life: Make<RunData> = (run, store) => {
     ),
   );
   const title = h('span', { class: 'note' });
+  const onclick = (): void => store.set({ operations: shows_all ? null : 'all' }, true);
+  const unfold = h('button', { type: 'button', class: 'quiet unfold', onclick });
   const says = h('div', { class: 'says' });
   const hidden = h('p', { class: 'note', role: 'status' });
   const heads = ['operation', 'type', 'started', 'took', 'served by', 'level', 'result'];
@@ -389,8 +467,9 @@ export const key_life: Make<RunData> = (run, store) => {
   const element = h(
     'section',
     { class: 'view', 'aria-label': 'one key' },
-    h('div', { class: 'bar' }, h('label', {}, 'key ', pick), options, title, messages),
+    h('div', { class: 'bar' }, h('label', {}, 'key ', pick), options, title, unfold, messages),
     timeline.element,
+    legend(),
     hidden,
     says,
     h('h2', {}, 'Operations'),
@@ -400,7 +479,9 @@ export const key_life: Make<RunData> = (run, store) => {
       ? h(
           'p',
           { class: 'note' },
-          `Omitted to keep this page small: ${count(run.hidden.operations)} operations, mostly on other keys.`,
+          `Omitted to keep this page small: ${count(
+            run.hidden.operations,
+          )} operations, mostly on other keys.`,
         )
       : null,
   );
@@ -410,19 +491,18 @@ export const key_life: Make<RunData> = (run, store) => {
     timeline,
     moments: () => operations.flatMap((op) => [op.invoked, op.returned ?? op.invoked]),
     update() {
-      const before = shown;
-      choose(store.state.key ?? keys[0] ?? '');
-      follow_axis();
-      if (before !== shown) {
+      const key = store.state.key ?? keys[0] ?? '';
+      if (key !== shown || shows_all !== (store.state.operations === 'all')) {
+        choose(key);
+        unfold.hidden = all.length <= UNFOLDED_MAX;
+        unfold.textContent = shows_all ? 'fold the others' : `unfold ${count(folded.length)} more`;
         pick.value = shown;
         const partition = run.stores.find((st) => st.key === shown)?.partition;
-        title.textContent = [partition, plural(operations.length, 'operation')]
-          .filter(Boolean)
-          .join(', ');
+        title.textContent = [partition, plural(all.length, 'operation')].filter(Boolean).join(', ');
         says.replaceChildren(
           ...operations
-            .filter((op) => op.stale)
-            .slice(0, 5)
+            .filter((op) => op.stale && known_cause(op) && op.id !== run.causes?.[0].request)
+            .slice(0, 3)
             .map((op) =>
               h('p', { class: 'finding' }, h('b', {}, `${op.id} was stale. `), sentence(op.why)),
             ),
@@ -447,12 +527,15 @@ export const key_life: Make<RunData> = (run, store) => {
               ),
             ),
         );
-        rows.fit(`${plural(operations.length, 'operation')} on ${shown}`);
+        rows.fit(
+          `${folded.length ? `${count(operations.length)} of ` : ''}${plural(all.length, 'operation')} on ${shown}`,
+        );
         unlisted.textContent =
           operations.length > 500
             ? `${count(operations.length - 500)} more operations are not listed.`
             : '';
       }
+      follow_axis();
       timeline.draw();
     },
   };

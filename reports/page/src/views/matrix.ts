@@ -4,6 +4,7 @@
 import type { Candidate, Question } from '../data';
 import { command, h } from '../dom';
 import { metric } from '../format';
+import { log_scale } from '../log_scale';
 import { plain_table, titled_row } from '../table';
 
 type Result = Candidate['incidents'][0];
@@ -40,6 +41,10 @@ export function matrix(question: Question): HTMLElement | null {
     return h('td', { class: 'harm', 'data-head': result.name }, button);
   }
 
+  const costs = question.ranking.flatMap(({ candidates }) =>
+    candidates.map((each) => each.cost ?? 0),
+  );
+  const log = log_scale(costs, question.metric);
   const rows = question.ranking.flatMap(({ condition, candidates }) =>
     candidates.map(({ name, rank, cost, incidents }) =>
       titled_row([name, ...Object.values(condition)].join(', '), [
@@ -48,6 +53,7 @@ export function matrix(question: Question): HTMLElement | null {
           { class: `rank ${rank}` },
           h('b', {}, rank),
           ` ${metric(question.metric, cost).replace(' ', '\u00a0')}`,
+          log?.bar(cost ?? 0),
         ),
         ...incidents.map(cell),
       ]),
@@ -57,6 +63,12 @@ export function matrix(question: Question): HTMLElement | null {
     'div',
     { class: 'matrix' },
     plain_table(null, ['candidate', 'result and cost', ...names], rows),
-    h('p', { class: 'note' }, `${question.matrix_caption} Select a harm to see its cause.`),
+    h(
+      'p',
+      { class: 'note' },
+      `${question.matrix_caption}${
+        log ? ' The lines show it on a logarithmic scale.' : ''
+      } Select a harm to see its cause.`,
+    ),
   );
 }

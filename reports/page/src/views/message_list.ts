@@ -3,6 +3,7 @@
 import type { RunData } from '../data';
 import type { Shown } from '../shown';
 import type { Store } from '../state';
+import type { Timeline } from '../timeline';
 import { within } from '../axis';
 import { h } from '../dom';
 import { count, duration, moment } from '../format';
@@ -22,6 +23,7 @@ interface Row {
 export function message_list(
   run: RunData,
   store: Store,
+  timeline: Timeline,
 ): { element: HTMLElement; update(shown: Shown): void } {
   const m = run.messages;
   const list = h('ol', { class: 'messages' });
@@ -70,18 +72,18 @@ export function message_list(
   return {
     element: h('div', {}, note, list),
     update(shown) {
-      const { from, to } = store.state;
+      const [from, to] = timeline.window();
       // Made anew only for other messages: the cursor moves often.
       if (filled[0] === shown && filled[1] === from && filled[2] === to) return;
       filled = [shown, from, to];
-      const [low, high] = within(shown.sent, from ?? 0, to ?? run.virtual_ns);
+      const [low, high] = within(shown.sent, from, to);
       const rows = Array.from(
         shown.messages.subarray(low, Math.min(high, low + LISTED)),
         of_message,
       );
       for (const i of shown.ghosts) {
         const { at } = run.ghosts[i];
-        if (at >= (from ?? 0) && at <= (to ?? run.virtual_ns)) rows.push(of_ghost(i));
+        if (at >= from && at <= to) rows.push(of_ghost(i));
       }
       list.replaceChildren(...rows.sort((a, b) => a.at - b.at).map(item));
       const more = high - low - LISTED;

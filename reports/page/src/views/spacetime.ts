@@ -18,6 +18,8 @@ import { message_details, message_line } from './message_details';
 import { message_list } from './message_list';
 import { choose, filters, type Shown } from '../shown';
 import { colour } from '../theme';
+import { story_of, with_margins } from '../incident/story';
+import { is_checked_late } from './violations';
 import { Timeline, TOP, font, type Scale } from '../timeline';
 
 const FACTS = 20;
@@ -262,8 +264,13 @@ export const spacetime: Make<RunData> = (run, store) => {
 
   const hidden_note = h('p', { class: 'note', role: 'status' });
 
+  const { violation, write, symptom } = story_of(run);
   const timeline = new Timeline({
     store,
+    home: () =>
+      violation && symptom?.request && is_checked_late(run, violation)
+        ? with_margins([(write ?? symptom.request).invoked, symptom.at], run.virtual_ns)
+        : undefined,
     labels: run.labels,
     end: run.virtual_ns,
     name: 'messages between hosts over time',
@@ -415,7 +422,7 @@ export const spacetime: Make<RunData> = (run, store) => {
   );
   node.addEventListener('change', () => store.set({ node: node.value || null }, true));
 
-  const rows = message_list(run, store);
+  const rows = message_list(run, store, timeline);
   const details = message_details(run, store, rows.element);
 
   const selection = (): number => {

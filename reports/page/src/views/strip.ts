@@ -1,300 +1,109 @@
-// The staleness strip: a row a node, coloured by how many of its keys are stale or missing, with the
-// reads that it answered below. What is wrong, where, and for how long, at a glance.
+// The first view of a run: the timeline of its incident with the cluster beside it, then the stale
+// reads and the steps.
 
-import type { NodeSpan, Operation, RunData } from '../data';
+import type { Operation, RunData } from '../data';
 import type { Store } from '../state';
-import type { View } from '../view';
-import { linear } from '../axis';
-import { answer, behind, by_end, describe, is_up, span_at, type Condition } from '../condition';
-import { h, s } from '../dom';
-import { count, moment, sentence } from '../format';
-import { hatch, row_name } from '../paint';
-import { colour, heat } from '../theme';
-import { Timeline, TOP, font, type Scale } from '../timeline';
+import type { Make } from '../view';
+import { answer } from '../condition';
+import { zoom_control } from '../controls';
+import { h } from '../dom';
+import { count, moment, plural, sentence } from '../format';
+import { cluster } from '../incident/cluster';
+import { picture } from '../incident/picture';
+import { end_of, is_read, known_cause, story_of } from '../incident/story';
 import { step_table } from './steps';
 
-const ROW = 58;
-const BAR = 30;
-const TOUCHABLE = 300; // stale reads that get an element each; more are only drawn
+const CARDS_OPEN = 3;
+const CARDS_MAX = 50;
 
-const is_read = (op: Operation): boolean => op.kind.includes('read');
-const brief = (span: Condition): string =>
-  !is_up(span) ? 'down' : behind(span) ? `${behind(span)} behind` : '';
-
-/** The most keys that a node was behind; 1 at least. */
-export const worst_of = (run: RunData): number =>
-  Math.max(1, ...run.nodes.map((n) => n.spans.reduce((m, span) => Math.max(m, behind(span)), 0)));
-
-/** Of a run that is drawn beside another: the scales that both have, and who is told when one of
- *  its reads is opened. */
-export interface Beside {
-  end: number;
-  worst: number;
-  opened(): void;
+export function open_read(store: Store, op: Operation): void {
+  store.set({ view: 'key', key: op.key, cursor: end_of(op), from: null, to: null }, true);
 }
 
-export const strip = (run: RunData, store: Store, beside?: Beside): View => {
-  const worst = beside?.worst ?? worst_of(run);
-  const reads = run.nodes.map((node) =>
-    run.operations
-      .filter((op) => is_read(op) && op.via === node.name)
-      .sort((a, b) => a.invoked - b.invoked),
-  );
-  const wrong = run.operations.filter((op) => is_read(op) && op.stale);
-
-  const open = (op: Operation): void => {
-    store.set(
-      { view: 'key', key: op.key, cursor: op.returned ?? op.invoked, from: null, to: null },
-      true,
-    );
-    beside?.opened();
-  };
-
-  function bar(ctx: CanvasRenderingContext2D, scale: Scale, spans: NodeSpan[], y: number): void {
-    // Spans narrower than a pixel are drawn as the worst that falls on it.
-    let column = -1;
-    let share = 0;
-    const flush = (): void => {
-      if (column < 0) return;
-      ctx.fillStyle = heat(share);
-      ctx.fillRect(column, y, 1, BAR);
-      column = -1;
-    };
-    for (let i = by_end(spans, scale.from); i < spans.length && spans[i].from <= scale.to; ++i) {
-      const span = spans[i];
-      const x = Math.max(scale.left, scale.x(span.from));
-      const end = Math.min(scale.right, scale.x(span.to));
-      if (end - x < 1) {
-        const at = Math.floor(x);
-        if (at !== column) {
-          flush();
-          column = at;
-          share = 0;
-        }
-        share = Math.max(share, is_up(span) ? behind(span) / worst : 0);
-        continue;
-      }
-      // Whole pixels: between two that are covered in part, the ground would shine through.
-      const first = Math.floor(x) + Number(column === Math.floor(x));
-      const wide = Math.ceil(end) - first;
-      flush();
-      if (is_up(span)) {
-        ctx.fillStyle = heat(behind(span) / worst);
-        ctx.fillRect(first, y, wide, BAR);
-        if (span.state === 'syncing') {
-          ctx.fillStyle = colour('accent');
-          ctx.fillRect(first, y + BAR - 3, wide, 3);
-        }
-      } else hatch(ctx, x, y, end - x, BAR);
-      if (span.leader) {
-        ctx.fillStyle = colour('leader');
-        ctx.fillRect(first, y - 4, wide, 2);
-      }
-      ctx.font = font(12, behind(span) ? 600 : 400);
-      ctx.fillStyle = behind(span) / worst > 0.3 && is_up(span) ? colour('on-heat') : colour('ink');
-      const room = end - x - 14;
-      const text = [describe(span), brief(span)].find((t) => ctx.measureText(t).width <= room);
-      if (text) ctx.fillText(text, x + 8, y + BAR / 2 + 0.5);
-    }
-    flush();
-    outline(ctx, scale, spans, y);
-  }
-
-  // One outline around all that is claimed without a break; a heavy one where the claim is false.
-  function outline(
-    ctx: CanvasRenderingContext2D,
-    scale: Scale,
-    spans: NodeSpan[],
-    y: number,
-  ): void {
-    for (let i = by_end(spans, scale.from); i < spans.length && spans[i].from <= scale.to; ++i) {
-      if (!spans[i].claims) continue;
-      const first = i;
-      const is_false = behind(spans[i]) > 0;
-      while (i + 1 < spans.length && spans[i + 1].claims && behind(spans[i + 1]) > 0 === is_false)
-        ++i;
-      const x = Math.max(scale.left, scale.x(spans[first].from));
-      const end = Math.min(scale.right, scale.x(spans[i].to));
-      if (end - x < 3) continue;
-      ctx.strokeStyle = colour(is_false ? 'ink' : 'claim');
-      ctx.lineWidth = is_false ? 2 : 1;
-      ctx.strokeRect(
-        x + ctx.lineWidth / 2,
-        y + ctx.lineWidth / 2,
-        end - x - ctx.lineWidth,
-        BAR - ctx.lineWidth,
-      );
-      ctx.lineWidth = 1;
-    }
-  }
-
-  function ticks(
-    ctx: CanvasRenderingContext2D,
-    svg: SVGSVGElement,
-    scale: Scale,
-    list: Operation[],
-    y: number,
-  ): void {
-    const seen = list.filter(
-      (op) => op.invoked <= scale.to && (op.returned ?? op.invoked) >= scale.from,
-    );
-    const stale = seen.filter((op) => op.stale);
-    ctx.fillStyle = colour('muted');
-    for (const op of seen)
-      if (!op.stale) ctx.fillRect(scale.x(op.returned ?? op.invoked) - 0.75, y + BAR + 4, 1.5, 8);
-    ctx.fillStyle = colour('bad');
-    if (stale.length > TOUCHABLE) {
-      for (const op of stale)
-        ctx.fillRect(scale.x(op.returned ?? op.invoked) - 1, y + BAR + 4, 2, 10);
-      return;
-    }
-    for (const op of stale) {
-      const x = Math.min(scale.right, scale.x(op.returned ?? op.invoked));
-      const says = `stale read: ${op.via} returned ${answer(op)} for ${op.key} at ${moment(op.returned ?? op.invoked)}`;
-      const mark = s(
-        'g',
-        {
-          class: 'stale-read',
-          'data-hit': op.id,
-          'data-focus': op.id,
-          tabindex: 0,
-          role: 'button',
-          'aria-label': `${says}; show the history of the key`,
-        },
-        s('title', {}, says),
-        s('rect', { x: x - 14, y: y + BAR - 2, width: 28, height: 26, fill: 'transparent' }),
-        s('path', { d: `M${x} ${y + BAR + 2}l5.5 10h-11z` }),
-      );
-      mark.addEventListener('click', () => open(op));
-      svg.append(mark);
-    }
-    // Its one stale read, or its one read of all, has room for words.
-    const [op, another] = stale.length ? stale : seen;
-    if (!op || another) return;
-    const x = scale.x(op.returned ?? op.invoked);
-    const text = `read ${op.key}: ${op.stale || op.value === null ? answer(op) : 'found'}`;
-    ctx.font = font(11, 600);
-    ctx.fillStyle = colour(op.stale ? 'bad' : op.value === null ? 'muted' : 'good');
-    const left = x - 10 - ctx.measureText(text).width;
-    ctx.fillText(text, left < 0 ? x + 10 : left, y + BAR + 10);
-  }
-
-  const timeline = new Timeline({
-    store,
-    labels: run.labels,
-    end: beside?.end ?? run.virtual_ns,
-    name: 'staleness of each node over time',
-    axis: () => linear,
-    height: () => TOP + 10 + ROW * run.nodes.length,
-    gutter: (width) => (width < 600 ? 58 : 92),
-    draw(ctx, svg, scale) {
-      run.nodes.forEach((node, i) => {
-        const y = TOP + 10 + i * ROW;
-        row_name(ctx, node.name, y + BAR / 2, scale.left - 6);
-        bar(ctx, scale, node.spans, y);
-        ticks(ctx, svg, scale, reads[i], y);
-      });
-    },
-    hover(x, y, scale) {
-      const row = Math.floor((y - TOP - 10) / ROW);
-      if (x < scale.left || row < 0 || row >= run.nodes.length) return null;
-      const at = scale.t(x);
-      const span = span_at(run.nodes[row].spans, at);
-      if (!span) return null;
-      const claim = !span.claims
-        ? ''
-        : behind(span)
-          ? '; claims to be repaired, but is not'
-          : '; repaired';
-      return `${run.nodes[row].name} at ${moment(at)}: ${describe(span)}${span.leader ? ', leader' : ''}${claim}`;
-    },
-  });
-
-  const shows_keys = run.nodes.some((node) => node.spans.some((span) => span.keys >= 0));
-  const swatch = (of: string, says: string): HTMLElement =>
-    h('li', {}, h('i', { class: `swatch ${of}` }), says);
-  const legend = h(
-    'ul',
-    { class: 'legend', 'aria-label': 'legend' },
-    swatch('calm', shows_keys ? 'has all its keys, up to date' : 'up'),
-    ...(shows_keys ? [swatch('ramp', `has stale or missing keys (at most ${worst})`)] : []),
-    swatch('down', 'down'),
-    ...(shows_keys ? [swatch('lie', 'claims to be repaired, but is not')] : []),
-    swatch('lead', 'leader'),
-    swatch('read', 'stale read'),
-  );
-
-  const list = h('ol', { class: 'wrong' });
-  for (const op of wrong.slice(0, 50)) {
-    const button = h(
+/** The cause of the first failure already stands at the top of the page. */
+function card(run: RunData, store: Store, op: Operation): HTMLElement {
+  return h(
+    'li',
+    {},
+    h(
       'button',
-      { type: 'button', class: 'card' },
+      { type: 'button', class: 'card', onclick: () => open_read(store, op) },
       h('strong', {}, `${op.via ?? 'a node'} returned ${answer(op)} for ${op.key}`),
+      h('span', { class: 'when' }, `${op.label ? `${op.label}, ` : ''}${moment(end_of(op))}`),
       h(
         'span',
-        { class: 'when' },
-        `${op.label ? `${op.label}, ` : ''}${moment(op.returned ?? op.invoked)}`,
+        { class: 'why' },
+        sentence(
+          (op.id !== run.causes?.[0].request && known_cause(op)) ||
+            `It missed the write ${op.missed}`,
+        ),
       ),
-      h('span', { class: 'why' }, sentence(op.why)),
       h('span', { class: 'go' }, `history of ${op.key} →`),
-    );
-    button.addEventListener('click', () => open(op));
-    list.append(h('li', {}, button));
-  }
-  const rest = wrong.length - Math.min(50, wrong.length);
-
-  const now = h('p', { class: 'now', role: 'status' });
-  const element = h(
-    'section',
-    { class: 'view', 'aria-label': 'staleness' },
-    timeline.element,
-    legend,
-    run.hidden.spans
-      ? h(
-          'p',
-          { class: 'note' },
-          `${count(run.hidden.spans)} changes were too short to draw. Adjacent changes are merged, and the worst state is shown.`,
-        )
-      : null,
-    now,
-    wrong.length
-      ? h(
-          'h2',
-          {},
-          `Stale reads: ${count(wrong.length)}${run.hidden.operations ? '' : ` of ${count(run.operations.filter(is_read).length)}`}`,
-        )
-      : null,
-    wrong.length ? list : null,
-    rest > 0
-      ? h('p', { class: 'note' }, `${rest} more are marked in the timeline, but not listed here.`)
-      : null,
-    h('h2', {}, 'Step by step'),
-    step_table(run, store),
+    ),
   );
+}
 
+function stale_reads(run: RunData, store: Store): (HTMLElement | null)[] {
+  const stale = run.operations.filter((op) => op.stale);
+  if (stale.length === 0) return [];
+  const list = (from: number, to: number): HTMLElement =>
+    h('ol', { class: 'wrong' }, ...stale.slice(from, to).map((op) => card(run, store, op)));
+  const reads = run.hidden.operations ? '' : ` of ${count(run.operations.filter(is_read).length)}`;
+  const folded = Math.min(CARDS_MAX, stale.length) - CARDS_OPEN;
+  return [
+    h('h2', {}, `Stale reads: ${count(stale.length)}${reads}`),
+    list(0, CARDS_OPEN),
+    folded > 0
+      ? h('details', {}, h('summary', {}, `the next ${count(folded)}`), list(CARDS_OPEN, CARDS_MAX))
+      : null,
+  ];
+}
+
+function omissions({ hidden }: RunData): HTMLElement {
+  const sentences = [
+    hidden.spans &&
+      `${plural(
+        hidden.spans,
+        'change',
+      )} of a node were too short to draw, so the worst state is shown, apart from a lag of a few keys.`,
+    hidden.latencies &&
+      `The points are a sample, which leaves out ${plural(hidden.latencies, 'operation')}.`,
+    hidden.faults && `${plural(hidden.faults, 'fault')} far from the failure are not drawn.`,
+    (hidden.cuts || hidden.tenures) &&
+      'The run has too many cuts or leaders, so some are not drawn.',
+  ];
+  return h('p', { class: 'note' }, sentences.filter(Boolean).join(' '));
+}
+
+export const strip: Make<RunData> = (run, store) => {
+  const { timeline, overview, legend, note } = picture(run, store, (op) => open_read(store, op));
+  const nodes = cluster(run, store, timeline);
+  const { pins, symptom } = story_of(run);
   return {
-    element,
+    element: h(
+      'section',
+      { class: 'view', 'aria-label': 'timeline' },
+      h(
+        'div',
+        { class: 'incident' },
+        h('div', { class: 'wide' }, overview, timeline.element, legend, note, omissions(run)),
+        h('div', {}, zoom_control(timeline, store), nodes.element),
+      ),
+      run.about ? h('p', { class: 'about' }, run.about) : null,
+      ...stale_reads(run, store),
+      h('h2', {}, 'Step by step'),
+      step_table(run, store),
+    ),
     timeline,
     moments: () => [
-      ...run.labels.map((l) => l.at),
-      ...wrong.map((op) => op.returned ?? op.invoked),
+      ...run.labels.map((each) => each.at),
+      ...pins.map((pin) => pin.at),
+      ...(symptom ? [symptom.at] : []),
+      ...run.operations.filter((op) => op.stale).map(end_of),
     ],
     update() {
       timeline.draw();
-      const at = store.state.cursor;
-      now.replaceChildren();
-      if (at === null)
-        now.append('Click the timeline, or press ← or →, to see every node at one moment.');
-      else {
-        now.append(h('b', {}, moment(at)));
-        for (const node of run.nodes) {
-          const span = span_at(node.spans, at);
-          if (span)
-            now.append(
-              h('span', { class: behind(span) ? 'bad' : null }, `${node.name}: ${describe(span)}`),
-            );
-        }
-      }
+      nodes.update();
     },
   };
 };

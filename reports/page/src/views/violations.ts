@@ -6,10 +6,21 @@ import type { Make } from '../view';
 import { least } from 'd3-array';
 import { h } from '../dom';
 import { count, moment } from '../format';
+import { story_of } from '../incident/story';
 import { diagram } from './diagram';
 
 /** Later pictures are folded. */
 const UNFOLDED_MAX = 3;
+
+/** The standard names of the anomalies that are not cycles, after Adya and Elle. */
+const ANOMALIES = new Map([
+  ['G1a', 'G1a (aborted read)'],
+  ['G1b', 'G1b (intermediate read)'],
+  ['lost-update', 'P4 (lost update)'],
+  ['dirty-update', 'Dirty update'],
+  ['fractured-read', 'Fractured read'],
+  ['internal', 'Internal inconsistency'],
+]);
 
 /** The violation with the shortest cycle goes first, because it is the easiest to verify by hand. */
 export function in_reading_order<F extends Finding>(all: F[]): { of: F; is_folded: boolean }[] {
@@ -22,7 +33,17 @@ export function in_reading_order<F extends Finding>(all: F[]): { of: F; is_folde
 
 /** The sentence, the picture and the evidence. */
 export function finding(of: Finding, is_folded: boolean, shows_evidence: boolean): HTMLElement[] {
+  const name = of.anomaly ?? ANOMALIES.get(of.code ?? '');
   const out: HTMLElement[] = [h('p', {}, of.says)];
+  if (name)
+    out.unshift(
+      h(
+        'p',
+        { class: 'anomaly' },
+        name,
+        of.code === 'no-valid-order' && h('span', { class: 'sub' }, ' in this order of the writes'),
+      ),
+    );
   if (of.diagram) {
     const picture = diagram(of.diagram);
     const title = h('summary', {}, of.diagram.kind);
@@ -40,10 +61,19 @@ export function finding(of: Finding, is_folded: boolean, shows_evidence: boolean
   return out;
 }
 
+/** A checker of whole histories reports at the end of the run, long after the symptom. */
+export function is_checked_late(run: RunData, v: Violation): boolean {
+  const { violation, symptom } = story_of(run);
+  return v === violation && !!symptom?.request && symptom.at < v.at;
+}
+
 /** A model is checked when the run ends, so its violations are located by their transactions. */
 function messages_of(run: RunData, v: Violation): Partial<State> {
   const named = (run.transactions ?? []).filter((each) => v.transactions?.includes(each.id));
   if (named.length === 0) {
+    const story = story_of(run);
+    if (is_checked_late(run, v))
+      return { scope: 'all', key: story.key, cursor: story.symptom!.at, from: null, to: null };
     const key = v.transactions ? null : v.key;
     return { scope: 'past', event: v.event, key, cursor: v.at, from: null, to: null };
   }
@@ -61,19 +91,6 @@ function messages_of(run: RunData, v: Violation): Partial<State> {
 }
 
 const why = (text: string): HTMLElement => h('p', {}, h('b', {}, 'Why: '), `${text}.`);
-
-/** Shows the failure that the terminal puts first, with its cause. */
-export function main_cause(run: RunData): HTMLElement | null {
-  const cause = run.causes?.[0];
-  if (!cause) return null;
-  const tone = run.verdict === 'pass' ? ' calm' : '';
-  return h(
-    'div',
-    { class: `main-cause finding${tone}` },
-    cause.symptom === run.says ? null : h('p', {}, cause.symptom),
-    why(cause.text),
-  );
-}
 
 export function violation_list(run: RunData, store: Store): HTMLElement[] {
   const all = run.violations.length + run.hidden.violations;
