@@ -126,7 +126,9 @@ rejoin_test("e2e/cli: inputs are not overwritten, and names may start with x-" T
   COMMAND python3 -B ${here}/e2e/cli/inputs.py ${rejoin})
 rejoin_test("oracles/requests: a sample of searches reports every absent fault" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 37)
-rejoin_test("oracles/requests: searches report every absent fault, and agree with single runs" TIER extended
+rejoin_test("oracles/requests: a larger sample reports them, and agrees with single runs" TIER extended
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 7)
+rejoin_test("oracles/requests: searches report every absent fault, and agree with single runs" TIER nightly
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin})
 rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/metamorphic/commands.py ${rejoin})
@@ -142,22 +144,29 @@ rejoin_test("oracles/procedures: reports on thousands of timelines agree with it
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 401..6000)
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default
   TARGETS rejoin PACKAGES git COMMAND python3 -B ${here}/e2e/released/released.py ${rejoin})
-foreach(subject racing whole_cost artefacts calculated)
+foreach(subject racing whole_cost calculated)
   rejoin_test("e2e/compare: ${subject}" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()
+rejoin_test("e2e/compare: artefacts" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/artefacts.py ${rejoin} Cases)
+rejoin_test("e2e/compare: artefacts of generated questions" TIER nightly TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/artefacts.py ${rejoin} Generated)
 foreach(subject recommendations service incidents candidates measured phases caveats)
   rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()
-rejoin_test("e2e/compare: scaled runs estimate the full size" TIER extended TARGETS rejoin
+rejoin_test("e2e/compare: scaled runs estimate the full size" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/scaling.py ${rejoin})
-rejoin_test("e2e/compare: generated questions" TIER extended TARGETS rejoin
+rejoin_test("e2e/compare: generated questions" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/generated.py ${rejoin})
-rejoin_test("e2e/cluster: staleness over time follows the WARS model" TIER extended TARGETS rejoin
+rejoin_test("e2e/cluster: staleness over time follows the WARS model" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cluster/staleness_curve.py ${rejoin})
-rejoin_test("e2e/cluster: the published results are reproduced" TIER extended TARGETS rejoin
+rejoin_test("e2e/cluster: the published results are reproduced" TIER nightly TARGETS rejoin
   COMMAND ${here}/e2e/cluster/published.sh ${rejoin})
+rejoin_test("e2e/cluster: the published results that need few trials are reproduced" TIER extended
+  TARGETS rejoin COMMAND ${here}/e2e/cluster/published.sh ${rejoin} jump-join rendezvous-join
+    rateless-iblt-4 raft-split-5 swim-suspicion)
 
 rejoin_test("e2e/cli: every example of --help works" TIER extended TARGETS rejoin rejoin-hunt
   STEPS playground COMMAND python3 -B ${here}/e2e/cli/help_examples.py ${rejoin})
@@ -167,6 +176,8 @@ rejoin_test("e2e/strategies: the starter in Go" TIER extended TARGETS rejoin PAC
   COMMAND python3 -B ${here}/e2e/strategies/handlers.py ${rejoin} Go)
 rejoin_test("e2e/cli: results keep apart, and the files of other tools are read" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cli/files.py ${rejoin})
+rejoin_test("e2e/cli: the data of a page agrees with the trace and the report" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/cli/pages.py ${rejoin})
 rejoin_test("e2e/serve: commands, shutdown and bad input" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/serve/commands.py ${rejoin})
 rejoin_test("e2e/serve: real nodes behave as simulated ones do" TIER extended TARGETS rejoin
@@ -224,11 +235,11 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/oracles/linux/loop_image.py)
   rejoin_test("e2e/servers: searches find the mistakes of a Go and of a Java server" TIER extended
     TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/e2e/servers/mistakes.sh ${rejoin})
-  rejoin_test("e2e/servers: searches find the mistakes of Maelstrom nodes in Python, Go and Java" TIER extended
+  rejoin_test("e2e/servers: searches find the mistakes of Maelstrom nodes in Python, Go and Java" TIER nightly
     TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/e2e/servers/maelstrom.sh ${rejoin})
   rejoin_test("e2e/servers: correct Maelstrom nodes pass each workload, and mistakes fail" TIER extended
     TARGETS rejoin COMMAND python3 -B ${here}/e2e/servers/maelstrom_workloads.py ${rejoin})
-  rejoin_test("e2e/servers: each program of the manual's table does what its row says" TIER extended
+  rejoin_test("e2e/servers: each program of the manual's table does what its row says" TIER nightly
     TARGETS rejoin PACKAGES ${go} ${java} rustc@rustc nodejs@node socat
     COMMAND ${here}/e2e/servers/programs.sh ${rejoin})
   foreach(subject Roles Setup Operators Leader Drivers Assertions BadInput Searches)
@@ -245,7 +256,7 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/e2e/servers/lasting_harm.py ${rejoin})
   rejoin_test("e2e/servers: the example drivers name what they cannot do" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/drivers.py ${rejoin} Causes)
-  rejoin_test("e2e/servers: the SQL driver serves the models" TIER extended TARGETS rejoin
+  rejoin_test("e2e/servers: the SQL driver serves the models" TIER nightly TARGETS rejoin
     PACKAGES postgresql-15 python3-psycopg2 COMMAND python3 -B ${here}/e2e/servers/drivers.py ${rejoin} Sql)
   foreach(subject Timing Searches Damage Replicas Reports Root)
     rejoin_test("e2e/servers: blind spots, ${subject}" TIER extended TARGETS rejoin
@@ -280,16 +291,20 @@ if(REJOIN_REAL)
     PACKAGES gdb tshark COMMAND python3 -B ${here}/e2e/servers/blind_spots.py ${rejoin} Tools)
   rejoin_test("e2e/servers: a node runs from a tree of debootstrap" TIER nightly TARGETS rejoin
     PACKAGES debootstrap fakeroot COMMAND python3 -B ${here}/e2e/servers/blind_spots.py ${rejoin} Debootstrap)
-  rejoin_test("e2e/servers: Patroni, Redis Cluster and the Go store survive a failover" TIER extended
+  rejoin_test("e2e/servers: Patroni, Redis Cluster and the Go store survive a failover" TIER nightly
     TARGETS rejoin PACKAGES ${go} patroni python3-etcd
     COMMAND ${here}/e2e/servers/clusters.sh ${rejoin} patroni redis-cluster raft-store)
   foreach(system redis postgres memberlist)
-    rejoin_test("e2e/servers: the model of ${system} has the timing of the real program" TIER extended
+    rejoin_test("e2e/servers: the model of ${system} has the timing of the real program" TIER nightly
       TARGETS rejoin PACKAGES ${go} patroni python3-etcd
       COMMAND ${here}/e2e/servers/presets.sh ${rejoin} ${system})
   endforeach()
   foreach(system etcd nats rabbitmq redis zookeeper)
-    rejoin_test("e2e/servers: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
+    set(tier nightly)
+    if(system STREQUAL etcd)
+      set(tier extended)
+    endif()
+    rejoin_test("e2e/servers: ${system} does what its scenarios expect" TIER ${tier} TARGETS rejoin
       COMMAND ${here}/e2e/servers/servers.sh ${rejoin} ${system})
   endforeach()
   rejoin_test("e2e/serve: real nodes survive simulated power losses" TIER extended TARGETS rejoin
@@ -310,6 +325,10 @@ rejoin_test("page: in a browser, as the program writes it" TIER extended
   TARGETS rejoin PACKAGES chromium firefox-esr STEPS playground
   PROPERTIES COST 300 ENVIRONMENT REJOIN=${rejoin}
   COMMAND ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
+rejoin_test("page: in a browser, and all of the playground in Firefox too" TIER nightly
+  TARGETS rejoin PACKAGES chromium firefox-esr STEPS playground
+  PROPERTIES ENVIRONMENT REJOIN=${rejoin}
+  COMMAND env EVERY_BROWSER=1 ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
 
 # ---- The sources and the build -------------------------------------------------------------------
 rejoin_test("rules/headers: each compiles alone, and all compile together" TIER nightly

@@ -78,7 +78,9 @@ for (const [name, program] of Object.entries(BROWSERS))
       }
     }
 
-    for (const width of [1300, 390])
+    // Firefox takes minutes for all of them, so it runs the others only in the nightly tier.
+    const runs_all = name === 'chrome' || process.env.EVERY_BROWSER;
+    for (const width of runs_all ? [1300, 390] : [1300])
       test(`at ${width} px, keys alone change the run, and its address shows it again`, async () => {
         const changed = digest_of('rejoin run t0-t5 --sync merkle --set timeline.T1.at=33s');
         let address;
@@ -87,6 +89,7 @@ for (const [name, program] of Object.entries(BROWSERS))
           async ({ page, digest, says }) => {
             assert.equal(await digest(), digest_of('rejoin run t0-t5'));
             await says('.wrong', /node-3 returned NOT FOUND for key-125/);
+            await says('.legend', /path of the operation/);
             await tab_to(page, 'sync');
             await page.keyboard.type('m');
             await tab_to(page, 'T1 at');
@@ -109,6 +112,8 @@ for (const [name, program] of Object.entries(BROWSERS))
           await says('main', /skip idle/);
         });
       });
+
+    if (!runs_all) return;
 
     test('the text marks a mistake, completes it, and is saved with its changes', () =>
       visit(

@@ -1,9 +1,13 @@
 #!/usr/bin/env bash
-# published.sh REJOIN: each published experiment gives its expected result, in a report of one screen.
+# published.sh REJOIN [NAME...]: each published experiment, or each of these, gives its expected result,
+# in a report of one screen.
 set -uo pipefail
 status=0
-for file in "$(dirname "$0")"/../../../scenarios/published/*.yaml; do
-  report=$("$1" run "builtin:published/${file##*/}") || status=1
+rejoin=$1
+shift
+[ $# -gt 0 ] || set -- "$(dirname "$0")"/../../../scenarios/published/*.yaml
+for file in "$@"; do
+  report=$("$rejoin" run "builtin:published/$(basename "$file" .yaml).yaml") || status=1
   printf '%s\n' "$report"
   if [ "$(fold -w 100 <<<"$report" | wc -l)" -gt 35 ]; then
     echo "failed: the report of ${file##*/} has more than 35 lines"

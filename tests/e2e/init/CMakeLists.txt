@@ -7,11 +7,18 @@ foreach(language toolchain IN ZIP_LISTS languages toolchains)
   if(language STREQUAL c++)
     list(APPEND needs rejoin_archive rejoin_main PROPERTIES RESOURCE_LOCK install)
   endif()
+  set(judge ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language} ${rejoin} ${PROJECT_BINARY_DIR})
+  set(shrink yes)
+  if(language MATCHES "^(python|go|typescript)$")
+    set(shrink no)
+    rejoin_test("e2e/init: the search shrinks the failure of the store in ${language}" TIER nightly ${needs}
+      COMMAND ${judge})
+  endif()
   rejoin_test("e2e/init: the search finds the mistake in the store in ${language}" TIER extended ${needs}
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language} ${rejoin} ${PROJECT_BINARY_DIR})
+    COMMAND env SHRINK=${shrink} ${judge})
 endforeach()
 
-rejoin_test("e2e/init: its scenario finds the textbook mistakes of a quorum store" TIER extended
+rejoin_test("e2e/init: its scenario finds the textbook mistakes of a quorum store" TIER nightly
   PACKAGES python3 TARGETS rejoin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/textbook.sh ${rejoin})
 
 # For clang-tidy, which asks how a file is compiled.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # judge.sh LANGUAGE PROGRAM [BUILD]: does what `rejoin init` says, word for word, and finds the mistake in
 # what it wrote. For C++ the library is installed from the folder BUILD first. Status 77, skipped, where
-# what the language takes is missing.
+# what the language takes is missing. SHRINK=no saves the minutes that shrinking takes in a slow runtime.
 set -euo pipefail
 language=$1 program=$(realpath "$2")
 work=$(mktemp -d)
@@ -33,6 +33,7 @@ rejoin init --lang "$language" my-store | tee next
 # Commands are indented by two, what they do by six.
 sed -n '/^Try next/,$ s/^  \([^ ]\)/\1/p' next >commands
 [ -s commands ] || fail 'it names no command'
+[ "${SHRINK:-}" != no ] || sed -i '/rejoin fuzz/ s/$/ --no-shrink/' commands
 status=0
 bash -ex commands >found 2>&1 || status=$?
 [ $status = 1 ] || fail "the search ended with $status, not 1: $(tail -n 40 found)"
