@@ -95,11 +95,11 @@ Json fault_json(const FaultRecord& fault, const RunRecord& record) {
 
 Json faults_json(const RunRecord& record, const std::vector<MonotonicTime>& symptoms,
                  std::size_t most, Json& hidden) {
-  std::vector<FaultRecord> struck = record.faults;
-  std::erase_if(struck, [](const FaultRecord& each) { return each.touched == 0; });
+  std::vector<FaultRecord> injected = record.faults;
+  std::erase_if(injected, [](const FaultRecord& each) { return each.touched == 0; });
   const auto kept = nearest(
-      struck, [](const FaultRecord& each) { return each.at; }, symptoms, most);
-  hidden["faults"] = struck.size() - kept.size();
+      injected, [](const FaultRecord& each) { return each.at; }, symptoms, most);
+  hidden["faults"] = injected.size() - kept.size();
   return array_of(kept, [&](const FaultRecord* each) { return fault_json(*each, record); });
 }
 

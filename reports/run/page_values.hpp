@@ -10,8 +10,8 @@
 
 namespace rejoin::reports {
 
-// Of the messages with the write, it returns the first that arrived and the first that did not, for
-// each sender and receiver.
+// Returns the messages that carried the write. For each sender and receiver, these are the first
+// that arrived and the first that did not.
 [[nodiscard]] Json hops_json(const RunRecord& record, const RunEvents& events,
                              const Operation& write);
 

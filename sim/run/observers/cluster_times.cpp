@@ -54,7 +54,7 @@ void ClusterTimes::on_fact(MonotonicTime at, const FactSource& source, const Fac
   } else if (const auto* const changed = std::get_if<fact::InSyncChanged>(&fact)) {
     if (changed->primary != node) end(at, {node, changed->partition});
   } else if (const auto* const applied = std::get_if<fact::MapApplied>(&fact)) {
-    // A primary that has lost the partition is told of no successor.
+    // A primary that no longer owns the partition reports no change of its leadership.
     end_partitions(at, node, [&](PartitionId each) {
       return each.value < applied->map->partition_count() && !applied->map->owns(node, each);
     });

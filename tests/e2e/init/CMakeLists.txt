@@ -7,15 +7,15 @@ foreach(language toolchain IN ZIP_LISTS languages toolchains)
   if(language STREQUAL c++)
     list(APPEND needs rejoin_archive rejoin_main PROPERTIES RESOURCE_LOCK install)
   endif()
-  set(judge ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language} ${rejoin} ${PROJECT_BINARY_DIR})
+  set(script ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language} ${rejoin} ${PROJECT_BINARY_DIR})
   set(shrink yes)
   if(language MATCHES "^(python|go|typescript)$")
     set(shrink no)
     rejoin_test("e2e/init: the search shrinks the failure of the store in ${language}" TIER nightly ${needs}
-      COMMAND ${judge})
+      COMMAND ${script})
   endif()
   rejoin_test("e2e/init: the search finds the mistake in the store in ${language}" TIER extended ${needs}
-    COMMAND env SHRINK=${shrink} ${judge})
+    COMMAND env SHRINK=${shrink} ${script})
 endforeach()
 
 rejoin_test("e2e/init: its scenario finds the textbook mistakes of a quorum store" TIER nightly

@@ -1,5 +1,5 @@
-// What each node held of a key over time. The built-in store reports it. For an external system, it
-// follows from where the values were seen.
+// The copies of a key on each node over time. The built-in store reports them. For an external
+// system, they follow from where the values were seen.
 
 import type { Held, RunData, Sighting } from '../data';
 

@@ -23,7 +23,7 @@ export class FaultBands {
     private readonly story: Story,
     private readonly top: number,
   ) {
-    // Of the others, those in force during the operation in question get room first.
+    // Faults in the cause get room first, then those that were active during the failing operation.
     const at = story.witness?.invoked ?? -1;
     const rank = (each: Fault): number =>
       story.faults.has(each) ? 0 : each.from <= at && at <= each.to ? 1 : 2;

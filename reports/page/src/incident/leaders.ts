@@ -1,4 +1,4 @@
-// Who leads the partition in question, and who only believes so.
+// Finds the leaders of a partition over time, including deposed nodes that still act as leaders.
 
 import type { RunData, Tenure } from '../data';
 import { story_of } from './story';
