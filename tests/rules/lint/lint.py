@@ -99,7 +99,8 @@ def ruff() -> Path:
 
 
 def mypy(files: list[str]) -> bool:
-    command = [tool("mypy"), "--strict", "--follow-imports=silent", f"--cache-dir={CACHE}/mypy"]
+    # Without site packages, the result does not depend on the stubs that happen to be installed.
+    command = [tool("mypy"), "--strict", "--follow-imports=silent", "--no-site-packages", f"--cache-dir={CACHE}/mypy"]
     programs = [file for file in files if not {"test", "tests"} & set(Path(file).parts[:-1])]
     # One call for each file, because scripts in different folders may have the same module name.
     return all([passes(*command, file) for file in programs])
