@@ -1,5 +1,6 @@
-# Publishes the playground as the project's page. Once, in the settings of the repository: Pages,
-# source "GitHub Actions".
+# Publishes the playground as the project's page, and the manual below it in manual/. The playground
+# stays at the root, because shared links point there. To enable this, set the source of Pages to
+# "GitHub Actions" in the settings of the repository.
 name: playground
 
 on:
@@ -21,6 +22,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v6
       - run: ./dev playground && install -D -m 644 build/wasm32/playground.html build/site/index.html
+      - run: ./dev manual && cp -r build/manual build/site/manual
       - uses: actions/upload-pages-artifact@v5
         with:
           path: build/site

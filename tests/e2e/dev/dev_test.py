@@ -1,9 +1,11 @@
 """./dev in an empty directory, with a PATH on which the system's tools are mocks that log their calls."""
 
+import hashlib
 import os
 import pty
 import shutil
 import subprocess
+import tarfile
 import tempfile
 import unittest
 from pathlib import Path
@@ -34,14 +36,14 @@ class Dev(unittest.TestCase):
         path.write_text(f'#!/bin/sh\necho "{path.name} $*" >>"{self.root}/calls"\n{body}\n')
         path.chmod(0o700)
 
-    def dev(self, *words, typed=None, **variables):
+    def dev(self, *words, typed=None, script=None, **variables):
         (self.root / "calls").write_text("")
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
         os.write(keyboard, (typed or "").encode())
         done = subprocess.run(
-            [self.root / "dev", *words],
+            [script or self.root / "dev", *words],
             cwd=self.root / "bin",
             stdin=subprocess.DEVNULL if typed is None else terminal,
             env={"PATH": str(self.root / "bin"), **variables},
@@ -80,6 +82,31 @@ class Dev(unittest.TestCase):
         self.dev("run", "x.yaml")
         self.assertEqual(self.status, 70)
         self.assertIn("missing: ninja c++", self.said)
+
+    def test_rejoin_runs_in_the_directory_of_the_caller(self):
+        self.mock("../build/quick/rejoin", 'printf "%s\\n" "$(pwd -P)" "$REJOIN_PROGRAM_WORDS" "$@"; exit 3')
+        root = self.root.resolve()
+        self.dev("rejoin", "fuzz", "a b.yaml", script="../dev")
+        self.assertEqual((self.status, self.printed), (3, f"{root}/bin\n../dev rejoin\nfuzz\na b.yaml\n"))
+        self.assertIn("--build build/quick --target rejoin\n", self.calls)
+        self.dev("run", "x.yaml", script="../dev")
+        self.assertEqual(self.printed, f"{root}\n../dev rejoin\nrun\nx.yaml\n")
+        (self.root / "bin/a b").symlink_to(self.root)
+        self.dev("rejoin", script="a b/dev", REJOIN_BUILD_DIR=f"{root}/build/quick")
+        self.assertEqual(self.printed, f"{root}/bin\na\\ b/dev rejoin\n")
+
+    def test_only_the_first_build_explains_how_to_run_other_commands(self):
+        self.dev("run", "x.yaml")
+        self.assertNotIn("./dev rejoin", self.said)
+        (self.root / "build/quick/rejoin").rename(self.root / "built")
+        self.mock("cmake", f'[ "$1" != --build ] || {shutil.which("cp")} built build/quick/rejoin')
+        self.dev("run", "x.yaml")
+        self.assertIn("./dev rejoin ARGS", self.said)
+
+    def test_the_usage_is_printed_from_any_directory(self):
+        self.dev(script="../dev")
+        self.assertEqual(self.status, 2)
+        self.assertIn("./dev manual", self.said)
 
     def test_setup_only_installs(self):
         self.mock("id", "echo 0")
@@ -160,9 +187,51 @@ class Dev(unittest.TestCase):
 
     def test_words_that_it_does_not_know_are_rejected(self):
         for words in [["test", "--al"], ["test", "a", "b"], ["test", ""], ["setup", "raft"],
-                      ["install", "a", "b"], ["install", "--prefix=a"], ["install", ""]]:
+                      ["install", "a", "b"], ["install", "--prefix=a"], ["install", ""], ["manual", "a"]]:
             self.dev(*words)
             self.assertEqual((self.status, self.calls), (2, ""))
+
+
+class Release(unittest.TestCase):
+    """sim/install/release.sh, with a mock of ./dev that builds a program of a given version."""
+
+    def release(self, tag, reported="1.2.3"):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        root = Path(scratch.name)
+        self.files = root / "build/release-files"
+        self.files.mkdir(parents=True)
+        (self.files / "rejoin-of-an-earlier-release").touch()
+        (root / "sim/install").mkdir(parents=True)
+        script = shutil.copy(DEV.parent / "sim/install/release.sh", root / "sim/install")
+        (root / "CMakeLists.txt").write_text("project(rejoin VERSION 1.2.3 LANGUAGES CXX)\n")
+        (root / "dev").write_text(f"""#!/bin/sh
+            cd build && mkdir "$1" && cd "$1"
+            [ "$1" = package ] || exec touch index.html
+            mkdir ../wasm32 && touch ../wasm32/playground.html rejoin_1.2.3_amd64.deb
+            printf '#!/bin/sh\\necho rejoin {reported}' >"rejoin-linux-$(uname -m)"
+            chmod +x rejoin-linux-*""")
+        (root / "dev").chmod(0o700)
+        return subprocess.run([script, tag], cwd=root / "sim", capture_output=True, text=True, timeout=60)
+
+    def test_every_file_has_its_checksum(self):
+        self.assertEqual(self.release("v1.2.3").returncode, 0)
+        names = [f"rejoin-linux-{os.uname().machine}", "rejoin_1.2.3_amd64.deb",
+                 "rejoin-manual-1.2.3.tar.gz", "rejoin-playground-1.2.3.html"]
+        self.assertCountEqual(os.listdir(self.files), [*names, "SHA256SUMS"])
+        sums = [f"{hashlib.sha256((self.files / name).read_bytes()).hexdigest()}  {name}" for name in names]
+        self.assertCountEqual((self.files / "SHA256SUMS").read_text().splitlines(), sums)
+        with tarfile.open(self.files / names[2]) as manual:
+            self.assertIn("rejoin-manual-1.2.3/index.html", manual.getnames())
+
+    def test_the_tag_must_be_the_version(self):
+        self.assertEqual(self.release("1.2.3").returncode, 2)
+        for tag, reported, said in [("v1.2.4", "1.2.4", "CMakeLists.txt has version 1.2.3"),
+                                    ("v1.2.3", "1.2.2", "the program reports rejoin 1.2.2")]:
+            done = self.release(tag, reported)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn(said, done.stderr)
+            self.assertFalse(self.files.exists())
 
 
 unittest.main()
