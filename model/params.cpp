@@ -11,6 +11,7 @@
 #include "model/options.hpp"
 #include "model/text/lookalikes.hpp"
 #include "model/text/strings.hpp"
+#include "model/text/synonyms.hpp"
 
 namespace rejoin {
 
@@ -524,7 +525,8 @@ std::string nearest_name(std::string_view name, const std::vector<std::string>& 
   constexpr std::size_t name_max = 64;  // nobody mistypes more; bounds the work
   if (name.size() > name_max) return {};
   const std::string typed = normal_name(with_plain_characters(name));
-  std::string best;
+  std::string best = synonym_among(typed, known);
+  if (!best.empty()) return best;
   std::size_t best_distance = std::max<std::size_t>(1, typed.size() / 3) + 1;
   for (const std::string& candidate : known) {
     if (candidate.size() > name_max) continue;

@@ -45,7 +45,7 @@ std::string ScopeReport::checked() const {
                          : "Checked: " + join(names) + ".";
 }
 
-std::vector<std::string> ScopeReport::gaps(bool briefly) const {
+std::vector<std::string> ScopeReport::gaps(Detail detail) const {
   const auto in_seeds = [this](const VerdictScope::Gap& gap) {
     return runs <= 1 ? "" : " in " + grouped(gap.runs) + " of " + grouped(runs) + " " + unit;
   };
@@ -59,17 +59,21 @@ std::vector<std::string> ScopeReport::gaps(bool briefly) const {
     append_item(
         by_reason[in_seeds(gap) + (gap.runs > 1 ? " (in the first, " : " (") + gap.why + ")."],
         name);
-  if (briefly && !std::exchange(by_reason, {}).empty()) {
+  if (detail == Detail::names && !std::exchange(by_reason, {}).empty()) {
     constexpr std::size_t kNamesMax = 2;
     std::vector<std::string> names;
     for (const auto& [name, gap] : scope.withdrawn) names.push_back(name);
-    out.push_back("Withdrawn: " + first_items(names, kNamesMax) + " (-v says why).");
+    out.push_back("Not checked: " + first_items(names, kNamesMax) + " (-v says why).");
   }
-  for (const auto& [reason, names] : by_reason) out.push_back("Withdrawn: " + names + reason);
+  for (const auto& [reason, names] : by_reason) out.push_back("Not checked: " + names + reason);
   std::string excuses;
-  for (const auto& [code, gap] : scope.excused)
-    append_item(excuses, code + " (" + count_text(gap.count, "time") + in_seeds(gap) + ")");
-  if (!excuses.empty()) out.push_back("Excused: " + excuses + ".");
+  for (const auto& [code, gap] : scope.excused) {
+    append_item(excuses,
+                count_text(gap.count, "violation") + in_seeds(gap) + ", because " + gap.why +
+                    (detail == Detail::codes ? " (" + code + ")" : ""),
+                "; ");
+  }
+  if (!excuses.empty()) out.push_back("Not counted: " + excuses + ".");
   return out;
 }
 
@@ -80,7 +84,7 @@ std::vector<std::string> ScopeReport::sentences() const {
 }
 
 std::vector<std::string> ScopeReport::all_limits() const {
-  std::vector<std::string> out = gaps();
+  std::vector<std::string> out = gaps(Detail::codes);
   for (std::string& each : all_omission_sentences(scope.requests)) out.push_back(std::move(each));
   return out;
 }

@@ -21,9 +21,13 @@ struct ScopeReport {
   [[nodiscard]] std::string checked() const;
   // ` (within 12s)` if the invariant derived its own time limit, and otherwise empty.
   [[nodiscard]] std::string bound_suffix(const std::string& invariant) const;
-  // A sentence for the uncovered anomalies, and one for each reason to withdraw guarantees.
-  // `briefly`: one line names the withdrawn guarantees, without their reasons.
-  [[nodiscard]] std::vector<std::string> gaps(bool briefly = false) const;
+  enum class Detail : std::uint8_t {
+    names,    // one line names the withdrawn guarantees, without their reasons
+    reasons,  // in plain words
+    codes,    // also the codes of the excuses
+  };
+  // Sentences for the uncovered anomalies, each reason to withdraw guarantees, and the excuses.
+  [[nodiscard]] std::vector<std::string> gaps(Detail detail = Detail::reasons) const;
   [[nodiscard]] std::vector<std::string> sentences() const;  // both
   // The gaps and every request that was not exercised, for a full report.
   [[nodiscard]] std::vector<std::string> all_limits() const;

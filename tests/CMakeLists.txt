@@ -124,6 +124,8 @@ rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER ni
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 1000)
 rejoin_test("e2e/cli: inputs are not overwritten, and names may start with x-" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cli/inputs.py ${rejoin})
+rejoin_test("e2e/cli: help, lists, hints and flags serve a new user at 80 columns" TIER default
+  TARGETS rejoin COMMAND python3 -B ${here}/e2e/cli/first_hour.py ${rejoin})
 rejoin_test("oracles/requests: a sample of searches reports every absent fault" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 37)
 rejoin_test("oracles/requests: a larger sample reports them, and agrees with single runs" TIER extended
@@ -367,6 +369,9 @@ rejoin_test("e2e/dev: it installs only what is missing, and asks a user first" T
   COMMAND python3 -B ${here}/e2e/dev/dev_test.py)
 rejoin_test("rules/manual: links resolve, and the index lists every page" TIER default
   COMMAND python3 -B ${here}/rules/manual/pages.py)
+rejoin_test("rules/manual: the site builds, and searches and draws without a network" TIER extended
+  PACKAGES chromium python3-pip STEPS node-modules
+  COMMAND node ${here}/rules/manual/site.mjs ${PROJECT_BINARY_DIR}/manual-site)
 if(REJOIN_REAL)
   rejoin_test("rules/manual: the commands of the guides do what the guides show" TIER extended
     TARGETS rejoin PACKAGES ${go} python3-pytest@pytest

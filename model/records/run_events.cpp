@@ -12,26 +12,26 @@ namespace {
 // rather than its data.
 constexpr std::size_t kRoutineShare = 50;
 
-struct Rank {
+struct Priority {
   bool routine = false;
   std::int64_t distance = 0;
   std::size_t index = 0;
 
-  friend auto operator<=>(const Rank&, const Rank&) = default;
+  friend auto operator<=>(const Priority&, const Priority&) = default;
 };
 
 // Keeps the `limit` best ranked rows, in their order; how many go.
 template <class Row>
-std::uint64_t keep_best(std::vector<Row>& rows, std::vector<Rank> ranks, std::size_t limit) {
-  const auto end = ranks.begin() + static_cast<std::ptrdiff_t>(limit);
-  std::nth_element(ranks.begin(), end, ranks.end());
+std::uint64_t keep_best(std::vector<Row>& rows, std::vector<Priority> order, std::size_t limit) {
+  const auto end = order.begin() + static_cast<std::ptrdiff_t>(limit);
+  std::nth_element(order.begin(), end, order.end());
   const std::uint64_t gone = rows.size() - limit;
-  ranks.erase(end, ranks.end());
-  std::stable_sort(ranks.begin(), ranks.end(),
-                   [](const Rank& a, const Rank& b) { return a.index < b.index; });
+  order.erase(end, order.end());
+  std::stable_sort(order.begin(), order.end(),
+                   [](const Priority& a, const Priority& b) { return a.index < b.index; });
   std::vector<Row> kept;
   kept.reserve(limit);
-  for (const Rank& rank : ranks) kept.push_back(std::move(rows[rank.index]));
+  for (const Priority& each : order) kept.push_back(std::move(rows[each.index]));
   rows = std::move(kept);
   return gone;
 }
@@ -74,7 +74,7 @@ std::uint64_t join(std::vector<RunEvents::NodeSpan>& spans, std::size_t most) {
 }
 
 void thin(RunEvents& events, const EventLimits& limits, const std::vector<MonotonicTime>& marks) {
-  std::vector<Rank> ranks;
+  std::vector<Priority> order;
   if (events.messages.size() > limits.messages) {
     std::vector<std::size_t> counts(events.kinds.size());
     for (const RunEvents::Message& message : events.messages) ++counts[message.kind];
@@ -83,16 +83,16 @@ void thin(RunEvents& events, const EventLimits& limits, const std::vector<Monoto
       const bool of_cluster =
           message.purpose == Purpose::membership || message.purpose == Purpose::consensus;
       const bool many = counts[message.kind] * kRoutineShare > events.messages.size();
-      ranks.push_back({of_cluster && many, distance_to(marks, message.sent), i});
+      order.push_back({of_cluster && many, distance_to(marks, message.sent), i});
     }
-    events.hidden.messages += keep_best(events.messages, std::exchange(ranks, {}), limits.messages);
+    events.hidden.messages += keep_best(events.messages, std::exchange(order, {}), limits.messages);
   }
   if (events.facts.size() > limits.facts) {
     for (std::size_t i = 0; i < events.facts.size(); ++i) {
       const RunEvents::FactRow& fact = events.facts[i];
-      ranks.push_back({fact.routine, distance_to(marks, fact.at), i});
+      order.push_back({fact.routine, distance_to(marks, fact.at), i});
     }
-    events.hidden.facts += keep_best(events.facts, std::move(ranks), limits.facts);
+    events.hidden.facts += keep_best(events.facts, std::move(order), limits.facts);
   }
 }
 

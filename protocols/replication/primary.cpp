@@ -256,7 +256,8 @@ std::vector<Condition> conditions() {
      .lease = &lease_of,
      .allows_promotion = &allows_promotion,
      .can_lead = &can_lead,
-     .needs = &needs_of});
+     .needs = &needs_of},
+    Rank::core);
 
 }  // namespace
 

@@ -26,7 +26,8 @@ std::unique_ptr<Component> make(const ReplicationParts& parts, const Params& /*p
                 "mechanisms.",
      .make = &make,
      .founding_files = [](NodeId /*self*/, const ClusterState& /*first*/,
-                          const NodeOptions& /*options*/) { return sync_founding_files(); }});
+                          const NodeOptions& /*options*/) { return sync_founding_files(); }},
+    Rank::core);
 
 }  // namespace
 

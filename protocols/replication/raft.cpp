@@ -158,7 +158,8 @@ std::vector<Condition> conditions() {
            // Idle groups have to wake first.
            return ServiceNeeds{.delay = 2 * std::max(params.get<Duration>("node_timeout"),
                                                      13 * options.raft.heartbeat)};
-         }});
+         }},
+    Rank::core);
 
 }  // namespace
 

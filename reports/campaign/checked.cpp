@@ -100,12 +100,13 @@ CheckedReport checked_report(const CampaignRecord& record, bool brief) {
   VerdictScope scope = record.scope;
   const ScopeReport sentences{record.judged, scope, record.ran};
   VerdictScope::Runs rows = checked_in(record);
+  const auto detail = brief ? ScopeReport::Detail::reasons : ScopeReport::Detail::codes;
   const std::size_t invariants = rows.size();
   if (brief) {
     const std::set<std::string> shown = brief_rows(record);
     std::erase_if(rows, [&shown](const auto& row) { return !shown.contains(row.first); });
   }
-  if (rows.empty()) return {.line = sentences.checked(), .notes = sentences.gaps()};
+  if (rows.empty()) return {.line = sentences.checked(), .notes = sentences.gaps(detail)};
 
   CheckedReport out{.caption = scope.faulted_runs == 0 ? "Checked with no fault in effect"
                                                        : "Checked after a fault took effect",
@@ -123,7 +124,7 @@ CheckedReport checked_report(const CampaignRecord& record, bool brief) {
       return each.second.runs < record.scope.counted_runs;
     });
   }
-  out.notes = sentences.gaps();
+  out.notes = sentences.gaps(detail);
   return out;
 }
 

@@ -65,7 +65,7 @@ void add_failure(Page& page, const PastFailure& failure, bool details) {
   page.verbatim(fmt::format("{:<11}{}", state, failure.slug), 2,
                 state == "fixed" ? Paint::good : Paint::bad);
   const auto line = [&page](std::string_view label, const std::string& text) {
-    if (!text.empty()) page.verbatim(fmt::format("{:<11}{}", label, text), 2);
+    if (!text.empty()) page.field(label, text);
   };
   if (details) {
     std::uint64_t seeds = 0;

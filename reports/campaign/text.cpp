@@ -25,15 +25,18 @@ void add_table(Page& page, const Table& table) {
   page.table(table);
 }
 
+void add_fields(Page& page, const Problem& problem) {
+  for (std::size_t i = problem.paragraphs; i < problem.block.size(); ++i) {
+    const std::string& line = problem.block[i];
+    page.field(line.substr(0, line.find_last_not_of(' ', kLabelWidth - 1) + 1),
+               line.substr(kLabelWidth));
+  }
+}
+
 void add_block(Page& page, const Problem& problem) {
   page.section(problem.name);
-  for (std::size_t i = 0; i < problem.block.size(); ++i) {
-    if (i != 0 && i < problem.paragraphs) {
-      page.paragraph(problem.block[i], 2, 4);
-    } else {
-      page.verbatim(problem.block[i], 2);
-    }
-  }
+  for (std::size_t i = 0; i < problem.paragraphs; ++i) page.paragraph(problem.block[i], 2, 4);
+  add_fields(page, problem);
 }
 
 void add_saved(Page& page, const CampaignRecord& record) {
@@ -172,7 +175,7 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   Page page(options.width, options.colour);
   const auto add = [&](const Texts& texts, Paint paint) {
     for (const std::string& text : texts)
-      page.paragraph(brief ? bounded_text(text, 2, options.width) : text, 0, 0, paint);
+      page.paragraph(brief ? bounded_text(text, 2, options.width - 2) : text, 0, 2, paint);
   };
   const std::string verdict = upper_case(verdict_of(record));
   const Paint paint = verdict == "PASS" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
@@ -212,7 +215,11 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   if (brief && record.not_replayed.size() > 1) {
     add({not_replayed_text(record, false)}, Paint::warn);
   } else if (!record.not_replayed.empty()) {
-    page.verbatim(not_replayed_text(record, true), 0, Paint::warn);
+    // The command stays whole, on a line of its own if necessary.
+    const std::string text = not_replayed_text(record, true);
+    const std::size_t end = text.size() <= options.width ? text.size() : text.find(" To delete ");
+    page.paragraph(text.substr(0, end), 0, 2, Paint::warn);
+    if (end < text.size()) page.verbatim(text.substr(end + 1), 2, Paint::warn);
   }
   if (!brief) return page.take();
   constexpr std::size_t kFaultsShown = 4;
@@ -269,12 +276,11 @@ std::string entries_text(const std::vector<Entry>& entries, std::size_t blocks, 
     const Problem& problem = entries[i].problem;
     page.section(problem.name);
     put_cause(page, problem, options);
-    for (std::size_t k = problem.paragraphs; k < problem.block.size(); ++k)
-      page.verbatim(problem.block[k], 2);
+    add_fields(page, problem);
   }
   if (blocks < entries.size()) page.blank();
   for (std::size_t i = blocks; i < shown; ++i) {
-    page.verbatim(entries[i].line, 0);
+    page.paragraph(entries[i].line, 0, 2);
     if (entries[i].needs_block) put_cause(page, entries[i].problem, options);
   }
   if (shown < entries.size())

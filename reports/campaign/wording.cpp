@@ -39,7 +39,7 @@ Problem with_block(Problem problem, const CampaignRecord& record, const std::str
   problem.block.insert(problem.block.begin(), titled_sentence(problem.type, problem.message));
   problem.paragraphs = problem.block.size();
   for (const auto& [label, value] : fields) {
-    if (!value.empty()) problem.block.push_back(fmt::format("{:<11}{}", label, value));
+    if (!value.empty()) problem.block.push_back(fmt::format("{:<{}}{}", label, kLabelWidth, value));
   }
   return problem;
 }

@@ -18,6 +18,7 @@ struct ExplanationOptions {
   std::string arguments{};  // the file and the flags that select this run, as a shell takes them
   std::size_t width = 100;  // of text, in columns
   bool colour = false;
+  bool is_minimal = false;  // the file is the result of shrinking
 };
 
 [[nodiscard]] std::string explanation_text(const Explanation& explanation,

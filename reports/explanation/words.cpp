@@ -195,8 +195,10 @@ ExplanationWords explanation_words(const Explanation& explanation,
   out.chain = explaining::of_chain(explanation.chain);
   if (explanation.moments) out.notes.insert(out.notes.begin(), moments_note(*explanation.moments));
   suggest("run", " --open", "show every message of this run in a browser");
-  suggest("shrink", failure.expected ? " --no-expect" : "",
-          "find the smallest file that still fails");
+  if (!options.is_minimal) {
+    suggest("shrink", failure.expected ? " --no-expect" : "",
+            "find the smallest file that still fails");
+  }
   return out;
 }
 

@@ -241,7 +241,8 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   std::ranges::stable_partition(
       kinds, [](const auto& kind) { return kind.first.code == kReplayMayDiffer; });
   std::vector<std::string> out = ScopeReport{sums.judged, sums.scope, trials.size()}.gaps(
-      worst_verdict(trials) != Verdict::pass);
+      worst_verdict(trials) == Verdict::pass ? ScopeReport::Detail::reasons
+                                             : ScopeReport::Detail::names);
   const std::vector<std::string> omissions = omissions_of_run(sums.scope);
   out.insert(out.begin(), omissions.begin(), omissions.end());
   for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {

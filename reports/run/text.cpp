@@ -26,7 +26,7 @@ constexpr std::string_view kOperationsFilter = " kind=OperationReturned";
 
 // Violations of one invariant that are told in full; the others are counted by node.
 constexpr std::size_t kViolationsShown = 2;
-constexpr std::size_t kMetricsPerRow = 3;
+constexpr std::size_t kMetricWidth = 37;  // of a name and its value
 
 void put_head(Page& page, const RunRecord& record) {
   if (!record.about.empty()) page.paragraph(record.about);
@@ -202,17 +202,17 @@ void put_cost(Page& page, const RunRecord& record) {
     page.paragraph("Not measured: " + join_words(names) + ", because " + why + ".", 2, 2,
                    Paint::dim);
   Table table;
-  constexpr std::size_t kColumns = kMetricsPerRow * 2;
+  const std::size_t columns = std::max<std::size_t>(page.width() / kMetricWidth, 1) * 2;
   for (const auto& [name, value] : record.metrics) {
     if (is_traffic(name)) continue;
-    if (table.rows.empty() || table.rows.back().size() == kColumns) table.rows.emplace_back();
+    if (table.rows.empty() || table.rows.back().size() == columns) table.rows.emplace_back();
     table.rows.back().push_back({name, Paint::dim});
     table.rows.back().push_back({metric_text(name, value)});
   }
   if (table.rows.empty()) return;
-  table.rows.back().resize(kColumns);
+  table.rows.back().resize(columns);
   page.section("Metrics");
-  for (std::size_t c = 0; c < kColumns; ++c) {
+  for (std::size_t c = 0; c < columns; ++c) {
     table.columns.push_back({"", c % 2 == 0 ? Align::left : Align::right});
   }
   page.table(table);

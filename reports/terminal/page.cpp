@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
 #include "model/check.hpp"
 #include "model/text/listing.hpp"
@@ -71,8 +72,8 @@ std::vector<std::size_t> column_widths(const Table& table, std::size_t width) {
       word = std::max(word, table.columns[c].align == Align::right ? display_width(row[c].text)
                                                                    : longest_word(row[c].text));
     }
-    wanted.push_back(all);
-    least.push_back(word);
+    wanted.push_back(std::max(all, table.columns[c].width_min));
+    least.push_back(std::max(word, table.columns[c].width_min));
   }
   const std::size_t fixed = kTableIndent + kGap * (table.columns.size() - 1);
   std::size_t total = std::accumulate(wanted.begin(), wanted.end(), fixed);
@@ -87,6 +88,28 @@ std::vector<std::size_t> column_widths(const Table& table, std::size_t width) {
     --total;
   }
   return wanted;
+}
+
+// The number of leading columns that fit into `width`, but at least two.
+std::size_t fitting_columns(const std::vector<std::size_t>& widths, std::size_t width) {
+  std::size_t count = 0;
+  for (std::size_t total = kTableIndent; count < widths.size(); total += widths[count++] + kGap) {
+    if (count >= 2 && total + widths[count] > width) break;
+  }
+  return count;
+}
+
+// The first column, and those from `first` up to `end`.
+Table columns_between(const Table& table, std::size_t first, std::size_t end) {
+  const auto part = [first, end](const auto& all) {
+    auto out = all;
+    out.erase(out.begin() + static_cast<std::ptrdiff_t>(end), out.end());
+    out.erase(out.begin() + 1, out.begin() + static_cast<std::ptrdiff_t>(first));
+    return out;
+  };
+  Table out{.columns = part(table.columns)};
+  for (const auto& row : table.rows) out.rows.push_back(part(row));
+  return out;
 }
 
 }  // namespace
@@ -148,8 +171,10 @@ void Page::blank() {
 
 void Page::section(std::string_view title) {
   blank();
-  put(as_one_line(title), Paint::strong);
-  out_ += '\n';
+  for (const std::string& line : wrap(as_one_line(title), width_)) {
+    put(line, Paint::strong);
+    out_ += '\n';
+  }
 }
 
 void Page::paragraph(std::string_view text, std::size_t indent, std::size_t hanging, Paint paint) {
@@ -168,6 +193,17 @@ void Page::verbatim(std::string_view text, std::size_t indent, Paint paint) {
   out_.append(indent, ' ');
   put(as_one_line(text), paint);
   out_ += '\n';
+}
+
+void Page::field(std::string_view label, std::string_view text) {
+  const bool is_copied = label == "reproduce" || label == "saved" || label == "smallest";
+  const std::string value = as_one_line(text);
+  std::string margin(label);
+  for (const std::string& line :
+       is_copied ? std::vector{value} : wrap(value, width_ - kTableIndent - kLabelWidth)) {
+    margin.resize(kLabelWidth, ' ');
+    verbatim(std::exchange(margin, {}) + line, kTableIndent);
+  }
 }
 
 void Page::row(const std::vector<Cell>& cells, const Table& table,
@@ -210,6 +246,14 @@ void Page::table(const Table& raw) {
     for (Cell& cell : cells) cell.text = as_one_line(cell.text);
   }
   const std::vector<std::size_t> widths = column_widths(table, width_);
+  if (const std::size_t fitting = fitting_columns(widths, width_);
+      titled && fitting < widths.size()) {
+    // Parts of similar size are easier to read than a full one and a single column.
+    const std::size_t end = std::min(fitting, widths.size() / 2 + 1);
+    this->table(columns_between(raw, 1, end));
+    blank();
+    return this->table(columns_between(raw, end, widths.size()));
+  }
   if (titled) row(titles, table, widths);
   for (const auto& cells : table.rows) row(cells, table, widths);
 }

@@ -27,10 +27,13 @@ struct Table {
   struct Column {
     std::string title;
     Align align = Align::left;
+    std::size_t width_min = 0;
   };
   std::vector<Column> columns{};
   std::vector<std::vector<Cell>> rows{};  // each as long as `columns`
 };
+
+inline constexpr std::size_t kLabelWidth = 11;  // of a field, with the gap after it
 
 class Page {
  public:
@@ -44,10 +47,14 @@ class Page {
   void paragraph(std::string_view text, std::size_t indent = 0) { paragraph(text, indent, indent); }
   // As it is, for what is to be copied.
   void verbatim(std::string_view text, std::size_t indent, Paint paint = Paint::plain);
-  // Indented by two; titles that are all empty make no line.
+  // A label, and its text in a column beside it. Commands and paths stay whole.
+  void field(std::string_view label, std::string_view text);
+  // Indented by two; titles that are all empty make no line. Columns that do not fit continue in
+  // another table below, which repeats the first column.
   void table(const Table& table);
   void blank();
 
+  [[nodiscard]] std::size_t width() const { return width_; }
   [[nodiscard]] std::string take() { return std::move(out_); }
 
  private:

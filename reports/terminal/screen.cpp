@@ -4,6 +4,9 @@
 #include <range/v3/view/take.hpp>
 #include <utility>
 
+#include "model/text/strings.hpp"
+#include "reports/shell_word.hpp"
+
 namespace rejoin::reports {
 
 std::string cut_to_width(std::string_view text, std::size_t width) {
@@ -40,6 +43,37 @@ std::size_t rows_on_screen(std::string_view text, std::size_t width) {
   return rows;
 }
 
+std::string wrap_long_lines(std::string_view text, std::size_t width) {
+  const std::vector<std::string> lines = split_at(text, "\n");
+  const auto is_caret = [&lines](std::size_t i) {
+    return i < lines.size() && lines[i].find('^') != std::string::npos &&
+           lines[i].find_first_not_of(" |^~") == std::string::npos;
+  };
+  std::string out;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    std::string line = lines[i];
+    const std::size_t indent = std::min(line.find_first_not_of(' '), line.size());
+    const std::string_view words = std::string_view(line).substr(indent);
+    const std::string program = program_words() + " ";
+    const bool stays_whole =
+        is_caret(i + 1) || words.starts_with(program) || words.starts_with("hint: " + program);
+    const std::string margin(std::min(indent, width / 2) + (indent == 0 ? 4 : 2), ' ');
+    while (!stays_whole && display_width(line) > width) {
+      const std::size_t first = line.find_first_not_of(' ');
+      // A word that is longer than the line stays whole.
+      std::size_t end = line.rfind(' ', width);
+      if (end == std::string::npos || end < first) end = line.find(' ', first);
+      const std::size_t next = line.find_first_not_of(' ', end);
+      if (next == std::string::npos) break;
+      out += line.substr(0, line.find_last_not_of(' ', end) + 1) + '\n';
+      line.replace(0, next, margin);
+    }
+    out += line;
+    if (i + 1 < lines.size()) out += '\n';
+  }
+  return out;
+}
+
 std::string most_detailed(std::size_t detail, std::size_t rows, std::size_t width,
                           const std::function<std::string(std::size_t)>& render) {
   std::string text = render(detail);
@@ -60,7 +94,7 @@ void put_next_lines(Page& page, const std::vector<NextCommand>& commands, std::s
     page.verbatim((next.label.empty() ? "Next: " : "Next (" + next.label + "): ") + next.command,
                   0);
   }
-  if (!hint.empty()) page.verbatim(hint, 0, Paint::dim);
+  if (!hint.empty()) page.paragraph(hint, 0, 0, Paint::dim);
 }
 
 void Screen::add(std::string_view text, const Style& style) {

@@ -59,6 +59,9 @@ class Screen {
 [[nodiscard]] std::string bounded_text(std::string_view text, std::size_t rows, std::size_t width);
 // The rows that lines take on a terminal of this width. Colours take no room.
 [[nodiscard]] std::size_t rows_on_screen(std::string_view text, std::size_t width);
+// Wraps each line that is too long between words, with a hanging indent. Commands stay whole, and
+// so does a line of source above its caret.
+[[nodiscard]] std::string wrap_long_lines(std::string_view text, std::size_t width);
 // Calls `render` with `detail`, and then with smaller numbers, until the result fits into `rows`.
 // The result for 0 is returned even if it does not fit.
 [[nodiscard]] std::string most_detailed(std::size_t detail, std::size_t rows, std::size_t width,

@@ -16,3 +16,4 @@ timeline:
   - { label: joined, when: { joined: node-3 } }
   - { label: read-3, at: 40s, read: { keys: key-1..key-40, via: node-3, direct: true, clients: 4 } }
   - { label: read-1, read: { keys: key-1..key-40, via: node-1, direct: true, clients: 4 } }
+# core: `rejoin list scenarios` shows this file by default.

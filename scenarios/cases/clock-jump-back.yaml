@@ -9,3 +9,4 @@ timeline:
   - { label: second, write: { keys: key-1..key-10, via: node-2 } }
   - { label: read-3, at: 40s, read: { keys: key-1..key-40, via: node-3, direct: true, clients: 4 } }
 expect: { violates: [acknowledged-writes-survive, replicas-converge] }
+# core: `rejoin list scenarios` shows this file by default.

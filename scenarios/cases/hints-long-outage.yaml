@@ -11,3 +11,4 @@ expect:
     hints-delivered: { at-least: 0, at-most: 0 }
     hints-dropped: { at-least: 30 }
     stale-reads: { equals: 20 }
+# core: `rejoin list scenarios` shows this file by default.

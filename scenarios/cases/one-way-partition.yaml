@@ -11,3 +11,4 @@ timeline:
   - { label: missed, overwrite: { keys: key-21..key-30, clients: 4 } }
   - { label: heal, at: 20s, heal: true }
   - { label: read-3, at: 50s, read: { keys: key-1..key-40, via: node-3, direct: true, clients: 4 } }
+# core: `rejoin list scenarios` shows this file by default.

@@ -19,3 +19,4 @@ check: [acknowledged-writes-survive, no-stale-read]
 expect:
   violates: [acknowledged-writes-survive, no-stale-read]
   metrics: { lost-writes: { equals: 3 } }
+# core: `rejoin list scenarios` shows this file by default.

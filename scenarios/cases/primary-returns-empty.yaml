@@ -14,3 +14,4 @@ check: [acknowledged-writes-survive]
 expect:
   violates: [acknowledged-writes-survive]
   metrics: { lost-writes: { equals: 20 } }
+# core: `rejoin list scenarios` shows this file by default.

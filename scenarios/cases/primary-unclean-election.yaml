@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# After KAFKA-10751 (https://github.com/apache/kafka/pull/9533). The follower falls out of the
-# in-sync set, and the primary acknowledges five more writes alone and dies. The follower is elected
-# all the same, so the old primary has to truncate them. Without `unclean`, the partition waits.
+# A follower that lacks acknowledged writes is elected primary. It has fallen out of the in-sync set,
+# and the primary acknowledges five more writes alone and dies, so it later has to truncate them.
+# Without `unclean`, the partition waits. After KAFKA-10751 (https://github.com/apache/kafka/pull/9533).
 format: 1
 name: case-primary-unclean-election
 cluster: { nodes: 5, partitions: 1, replication: 2, capacity: { node-3..node-5: 0 } }
@@ -18,3 +18,4 @@ check: [acknowledged-writes-survive]
 expect:
   violates: [acknowledged-writes-survive]
   metrics: { lost-writes: { equals: 5 } }
+# core: `rejoin list scenarios` shows this file by default.

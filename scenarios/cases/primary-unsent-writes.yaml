@@ -17,3 +17,4 @@ check: [acknowledged-writes-survive]
 expect:
   violates: [acknowledged-writes-survive]
   metrics: { lost-writes: { equals: 5 } }
+# core: `rejoin list scenarios` shows this file by default.

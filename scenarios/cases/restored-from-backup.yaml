@@ -15,3 +15,4 @@ check: [acknowledged-writes-survive, no-stale-read, raft-acknowledged-entries-su
 limits: { settle: 1m }  # time for the periodic passes of other mechanisms
 expect:
   violates: [raft-followers-catch-up, replicas-converge]
+# core: `rejoin list scenarios` shows this file by default.

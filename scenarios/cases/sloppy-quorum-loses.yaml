@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Like `sloppy-quorum-keeps`, but both holders of the hints fail permanently before delivering them.
-# Acknowledged writes are lost, although no owner failed.
+# A sloppy quorum loses acknowledged writes, although no owner fails. Unlike in `sloppy-quorum-keeps`,
+# both holders of the hints fail permanently before delivering them.
 format: 1
 extends: sloppy-quorum-keeps.yaml
 timeline:
@@ -14,3 +14,4 @@ expect:
   metrics:
     hints-stored: { at-least: 20 }
     hints-delivered: { at-least: 0, at-most: 0 }
+# core: `rejoin list scenarios` shows this file by default.

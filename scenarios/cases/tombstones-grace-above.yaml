@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down for twice the grace period. The others have collected the tombstones, so its old values look
-# new. A comparison in both directions spreads them; one that only pulls leaves them on node-3.
+# Deleted keys return after an outage of twice the grace period. The other nodes have collected the
+# tombstones, so the old values of node-3 look new.
+# A comparison in both directions spreads them; one that only pulls leaves them on node-3.
 format: 1
 name: case-tombstones-grace-above
 extends: tombstones-grace-below.yaml
@@ -11,3 +12,4 @@ expect:
   metrics:
     tombstones-collected: { at-least: 40, at-most: 40 } # on two nodes; node-3 never had any
     resurrections: 20
+# core: `rejoin list scenarios` shows this file by default.

@@ -26,3 +26,4 @@ candidates:
     merkle-1h: { sync: merkle, sync.merkle.period: 1h }, kafka: kafka, redis: redis }
 conditions: { timeline.outage.workload.for: [5m, 1h, 6h] }
 goal: { minimize: total-day-bytes, require: { redundant-after: 5m } }
+# core: `rejoin list scenarios` shows this file by default.

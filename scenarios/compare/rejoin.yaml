@@ -17,3 +17,4 @@ timeline:
   - { label: asked, when: { joined: node-3 }, read: { keys: key-26..key-50, via: node-3, direct: true, every: 10ms } }
   - { label: settled, after: 5s, wait: true }
 expect: { violates: [no-stale-read] }
+# core: `rejoin list scenarios` shows this file by default.

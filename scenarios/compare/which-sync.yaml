@@ -63,3 +63,4 @@ candidates:
   # Trees on a rejoin, hints for short cuts, a slow pass for the rest, and versions that tolerate skew.
   trees+hints: { sync: merkle+hinted-handoff, versions: hlc, sync.merkle.source: all, sync.merkle.period: 10m }
 goal: { minimize: outage-day-bytes, require: { converged-after: 20s } }
+# core: `rejoin list scenarios` shows this file by default.

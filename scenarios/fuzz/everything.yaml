@@ -519,3 +519,4 @@ knobs:
     retry: [2s]
     poll: [500ms, 5s]
     node-timeout: [1s]
+# core: `rejoin list scenarios` shows this file by default.

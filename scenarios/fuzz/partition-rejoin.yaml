@@ -78,3 +78,4 @@ check:
 expect:
   vacuous: [applied-exactly-once, raft-leader-completeness, merge-never-regresses, no-stale-read-after-repair, majority-serves,
     returns-to-normal, repair-is-bounded]
+# core: `rejoin list scenarios` shows this file by default.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A node dies. The copies that replace it fill the network ports, so health checks time out, healthy
-# nodes are evicted, and their partitions have to be copied too.
+# The copies that replace a dead node overload the network. Health checks time out, healthy nodes are
+# evicted, and their partitions have to be copied too.
 format: 1
 name: repair-storm
 cluster: { nodes: 5, partitions: 16 }
@@ -16,3 +16,4 @@ timeline:
   - { label: end, at: 90s, read: key-1 }
 check: [no-false-eviction]
 expect: { violates: [no-false-eviction] }
+# core: `rejoin list scenarios` shows this file by default.

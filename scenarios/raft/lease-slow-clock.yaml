@@ -16,3 +16,4 @@ timeline:
   - { label: stale, read: { key: key-1, via: node-1 } }
 check: [linearizable]
 expect: { violates: [linearizable] }
+# core: `rejoin list scenarios` shows this file by default.

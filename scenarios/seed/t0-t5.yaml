@@ -24,3 +24,4 @@ check: [no-stale-read, no-stale-read-after-repair, replicas-converge, acknowledg
 expect:
   violates: [no-stale-read, no-stale-read-after-repair, replicas-converge]
   metrics: { missing-reads: { at-least: 1 } }
+# core: `rejoin list scenarios` shows this file by default.

@@ -121,6 +121,12 @@ int main(int argc, char** argv) {
     const std::filesystem::path typed = argc > 0 ? argv[0] : "rejoin";
     const bool is_other = typed.filename() != "rejoin";
     rejoin::app::set_program_words(is_other ? rejoin::app::shell_word(typed.string()) : "rejoin");
+    // `./dev rejoin` is not in PATH either. Programs that this one starts do not inherit its words.
+    if (const char* const words = std::getenv("REJOIN_PROGRAM_WORDS");
+        words != nullptr && *words != '\0') {
+      rejoin::app::set_program_words(words);
+      ::unsetenv("REJOIN_PROGRAM_WORDS");
+    }
 #endif
     code = code_of(act({argv + (argc > 0 ? 1 : 0), argv + argc}));
   } catch (const std::exception&) {

@@ -47,14 +47,22 @@ endif()
 # The files that `rejoin init` writes, without anything that was built or installed next to them.
 file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} sim/app/templates/*)
 list(FILTER files EXCLUDE REGEX "/(target|node_modules|__pycache__|results)/")
-foreach(system IN ITEMS kafka mongodb patroni raft-store redis-cluster)
+list(TRANSFORM files REPLACE "^sim/app/templates/(.+)" "\\1" OUTPUT_VARIABLE names)
+foreach(folder IN ITEMS real/kafka real/mongodb real/patroni real/raft-store real/redis-cluster
+    real/logkv real/shardkv real/operators strategies/bloom maelstrom/broadcast-python)
   file(GLOB example CONFIGURE_DEPENDS LIST_DIRECTORIES false RELATIVE ${PROJECT_SOURCE_DIR}
-    scenarios/real/${system}/*.*)
+    scenarios/${folder}/*.*)
   list(APPEND files ${example})
+  list(TRANSFORM example REPLACE "^scenarios/[^/]+/(.+)" "examples/\\1")
+  list(APPEND names ${example})
 endforeach()
-list(TRANSFORM files REPLACE "^(sim/app/templates|scenarios)/(.+)" "\\2" OUTPUT_VARIABLE names)
 rejoin_embed(rejoin::app template_data
   FILES ${files} sim/hosting/rejoin_system.h NAMES ${names} c/rejoin_system.h)
+
+# The manual, for `rejoin help`.
+file(GLOB_RECURSE names CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/sim/manual sim/manual/*.md)
+list(TRANSFORM names PREPEND sim/manual/ OUTPUT_VARIABLE files)
+rejoin_embed(rejoin::app manual_data FILES ${files} NAMES ${names})
 
 # The HTML report. The playground needs another compiler, and is empty until `./dev playground` has run.
 rejoin_embed(rejoin::reports page_shell FILES reports/page/shell.html)

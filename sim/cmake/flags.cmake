@@ -32,6 +32,7 @@ endif()
 
 add_library(rejoin_flags INTERFACE)
 target_include_directories(rejoin_flags INTERFACE ${PROJECT_SOURCE_DIR})
+target_compile_definitions(rejoin_flags INTERFACE REJOIN_DEFAULT_RANK=::rejoin::Rank::advanced)
 # -ffp-contract=off: a fused multiply-add would change results between machines.
 # -ffile-prefix-map: the binary names no path of the machine that built it.
 # -fno-pch-timestamp: two builds that precompile the same headers agree, so that ccache finds both.

@@ -9,7 +9,7 @@ Injection inject(FaultSite& site) {
 }
 
 std::string says(const Params& params) {
-  return "the wall clock of " + says_hosts(params, "target") + " stands still";
+  return "the wall clock of " + says_hosts(params, "target") + " freezes";
 }
 
 [[maybe_unused]] const bool registered =

@@ -38,7 +38,8 @@ std::string says(const Params& params) {
                  .out = "target"},
      .example = "timeline:\n"
                 "  - { clock-offset: { target: node-2, by: -5s }, for: 1m }",
-     .describe = says<readable_value>});
+     .describe = says<readable_value>},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::clock_offset

@@ -48,7 +48,8 @@ std::string says(const Params& params) {
                  .can_be_aimed = true},
      .traits = {.is_outage = true, .ended_by_start = true},
      .example = "timeline:\n"
-                "  - { crash: node-3, for: 30s }"});
+                "  - { crash: node-3, for: 30s }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::crash

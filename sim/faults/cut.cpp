@@ -32,7 +32,8 @@ std::string says(const Params& params) {
                              .out = "from"},
                  .traits = {.is_outage = true, .ended_by_heal = true},
                  .example = "timeline:\n"
-                            "  - { cut: { from: node-1, to: node-2 }, for: 10s }"});
+                            "  - { cut: { from: node-1, to: node-2 }, for: 10s }"},
+                Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::cut

@@ -33,7 +33,8 @@ std::string says(const Params& params) {
                  .after = NemesisSpec::After::restart},
      .traits = {.fails_io = true, .fills_disk = true},
      .example = "timeline:\n"
-                "  - { disk-full: { target: node-2, free: 4KiB }, for: 30s }"});
+                "  - { disk-full: { target: node-2, free: 4KiB }, for: 30s }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::disk_full

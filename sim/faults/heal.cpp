@@ -26,7 +26,8 @@ std::string says(const Params&) {
      .traits = {.is_outage = true, .heals = true, .is_cure = true},
      .example = "timeline:\n"
                 "  - { isolate: node-3 }\n"
-                "  - { after: 30s, heal: {} }"});
+                "  - { after: 30s, heal: {} }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::heal

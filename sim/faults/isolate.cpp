@@ -43,7 +43,8 @@ std::string says(const Params& params) {
                  .out = "target"},
      .traits = {.is_outage = true, .ended_by_heal = true, .isolates = true},
      .example = "timeline:\n"
-                "  - { at: 2s, isolate: leader, for: 20s }"});
+                "  - { at: 2s, isolate: leader, for: 20s }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::isolate

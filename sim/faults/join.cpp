@@ -34,7 +34,8 @@ std::string says(const Params& params) {
      .traits = {.adds_member = true},
      .example = "cluster: { nodes: 4, initial-members: 3 }\n"
                 "timeline:\n"
-                "  - { join: node-4 }"});
+                "  - { join: node-4 }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::join

@@ -64,7 +64,8 @@ std::string says(const Params& params) {
                             {"keep_replicas", "true"},
                             {"timeout", "10s"}}},
      .traits = {.removes_member = true, .drains = true},
-     .example = "timeline:\n  - { leave: node-3 }"});
+     .example = "timeline:\n  - { leave: node-3 }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::leave

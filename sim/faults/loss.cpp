@@ -29,7 +29,8 @@ std::string says(const Params& params) {
                  .lasts = "1s..8s",
                  .values = {{"share", "1%..20%"}},
                  .bearable = {{"share", "30%"}}},
-     .example = "timeline:\n  - { loss: 10%, for: 30s }"});
+     .example = "timeline:\n  - { loss: 10%, for: 30s }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::loss

@@ -48,7 +48,8 @@ std::string says(const Params& params) {
                  .out = "groups"},
      .traits = {.is_outage = true, .ended_by_heal = true},
      .example = "timeline:\n"
-                "  - { partition: [[node-1, node-2], [node-3]], for: 30s }"});
+                "  - { partition: [[node-1, node-2], [node-3]], for: 30s }"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::partition

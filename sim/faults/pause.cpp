@@ -12,7 +12,7 @@ Injection inject(FaultSite& site) {
 }
 
 std::string says(const Params& params) {
-  return says_hosts(params, "target") + verb(params, "target", " stands still", " stand still");
+  return says_hosts(params, "target") + verb(params, "target", " pauses", " pause");
 }
 
 [[maybe_unused]] const bool registered =
@@ -31,7 +31,8 @@ std::string says(const Params& params) {
                              .out = "target"},
                  .traits = {.is_outage = true},
                  .example = "timeline:\n"
-                            "  - { at: 2s, pause: leader, for: 15s }"});
+                            "  - { at: 2s, pause: leader, for: 15s }"},
+                Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::pause

@@ -100,7 +100,8 @@ std::string describe(const Params& params) {
      .traits = {.is_outage = true, .starts = true, .refine = refine},
      .example = "timeline:\n"
                 "  - { restart: { target: node-3, wipe: data } }",
-     .describe = describe});
+     .describe = describe},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::restart

@@ -56,7 +56,8 @@ std::string says(const Params& params) {
      .traits = {.delays_io = true},
      .example = "timeline:\n"
                 "  - { slow-disk: { target: node-2, factor: 100 }, for: 30s }",
-     .describe = says<readable_value>});
+     .describe = says<readable_value>},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::slow_disk

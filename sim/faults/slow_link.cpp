@@ -40,7 +40,8 @@ std::string says(const Params& params) {
                              .bearable = {{"extra", "200ms"}}},
                  .example = "timeline:\n"
                             "  - { slow-link: { extra: 100ms..300ms, to: node-3 }, for: 30s }",
-                 .describe = says<readable_value>});
+                 .describe = says<readable_value>},
+                Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::faults::slow_link

@@ -51,9 +51,9 @@ const Function* Workload::find_function(std::string_view function) const {
   return is_open ? &functions.back() : nullptr;
 }
 
-bool add_workload(Workload workload) {
+bool add_workload(Workload workload, Rank rank) {
   for (const auto listener : workload_listeners()) listener(workload);
-  return Workloads::add(std::move(workload));
+  return Workloads::add(std::move(workload), rank);
 }
 
 bool for_each_workload(void (*listener)(const Workload& workload)) {

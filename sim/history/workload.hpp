@@ -135,7 +135,7 @@ struct Workload {
 using Workloads = Registry<Workload>;
 
 // In a workload's file, once: `const bool registered = add_workload({...});`
-bool add_workload(Workload workload);
+bool add_workload(Workload workload, Rank rank = REJOIN_DEFAULT_RANK);
 // Calls `listener` for every workload, including those that are registered later. Before main.
 bool for_each_workload(void (*listener)(const Workload& workload));
 

@@ -21,14 +21,14 @@ namespace excuse {
 // These excuse only guarantees and audits, and never an invariant that the file names.
 inline constexpr Excuse kConditionUnmet{
     "condition-unmet", "more went wrong in that partition than the configuration tolerates"};
-inline constexpr Excuse kPremiseWithdrawn{"premise-withdrawn",
-                                          "it follows from a loss that is not ruled out"};
+inline constexpr Excuse kPremiseWithdrawn{
+    "premise-withdrawn", "the cause is a loss that this configuration does not rule out"};
 inline constexpr Excuse kUnreadValue{"unread-value", "the deleter had not read the value"};
 inline constexpr Excuse kExpectedElsewhere{"expected-elsewhere",
                                            "the file expects it under another name"};
 
 // Checkers give these, from the simulator's record.
-inline constexpr Excuse kDiskHarmed{"disk-harmed", "a fault had harmed that part of the disk"};
+inline constexpr Excuse kDiskHarmed{"disk-harmed", "a fault had damaged that part of the disk"};
 inline constexpr Excuse kDiskFailed{"disk-failed", "a disk operation had failed"};
 inline constexpr Excuse kOperator{"operator", "a step had removed or reconfigured the node"};
 inline constexpr Excuse kDataLost{"data-lost", "a fault had destroyed data of that node"};
@@ -46,7 +46,7 @@ inline constexpr Excuse kCostlyWithoutFaults{"costly-without-faults",
 // The faults left no healthy majority for the client, so no time limit applies.
 inline constexpr Excuse kNoMajority{"no-majority",
                                     "no majority of the nodes ran and reached each other"};
-inline constexpr Excuse kGrayFailure{"gray-failure", "a fault other than an outage was in force"};
+inline constexpr Excuse kGrayFailure{"gray-failure", "a fault other than an outage was active"};
 inline constexpr Excuse kPartialPartition{"partial-partition",
                                           "a node reached only a part of the majority"};
 inline constexpr Excuse kRolledBack{"rolled-back",

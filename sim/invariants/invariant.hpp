@@ -298,7 +298,7 @@ using Invariants = Registry<InvariantSpec>;
 
 // Registers `spec` with a `make` that constructs T.
 template <class T>
-bool add_invariant(InvariantSpec spec) {
+bool add_invariant(InvariantSpec spec, Rank rank = REJOIN_DEFAULT_RANK) {
   spec.make = [](const Params& given) -> std::unique_ptr<Invariant> {
     if constexpr (std::is_constructible_v<T, const Params&>) {
       return std::make_unique<T>(given);
@@ -306,7 +306,7 @@ bool add_invariant(InvariantSpec spec) {
       return std::make_unique<T>();
     }
   };
-  return Invariants::add(std::move(spec));
+  return Invariants::add(std::move(spec), rank);
 }
 
 // In an invariant's .cpp, once, inside namespace rejoin::sim:
@@ -323,6 +323,7 @@ bool register_invariant(std::string_view name, std::string_view help, std::strin
 struct InvariantDocs {
   std::string_view example{};
   std::string_view blind_spot{};
+  Rank rank = REJOIN_DEFAULT_RANK;
 };
 
 // Registers an invariant with the texts that `rejoin explain NAME` adds to its description.
@@ -331,7 +332,8 @@ bool register_invariant(std::string_view name, std::string_view help, std::strin
                         InvariantDocs docs, bool liveness = false,
                         std::vector<ParamSpec> params = {}, InvariantTraits traits = {}) {
   return add_invariant<T>({name, help, details, liveness, std::move(params), nullptr, traits,
-                           docs.example, docs.blind_spot});
+                           docs.example, docs.blind_spot},
+                          docs.rank);
 }
 
 }  // namespace rejoin::sim

@@ -16,6 +16,7 @@ namespace {
 constexpr std::string_view kPrefix = "builtin:";
 constexpr std::string_view kFolder = "scenarios/";  // where they are in the sources
 constexpr std::string_view kEnding = ".yaml";
+constexpr std::string_view kCoreMark = "# core:";
 
 // `seed/t0-t5`
 std::string_view path_of(const BuiltinFile& file) {
@@ -112,6 +113,10 @@ std::string file_beside(const std::string& from, const std::string& to) {
   return std::string(prefix) + normal_path(folder + to);
 }
 
+bool is_core(const BuiltinFile& file) {
+  return file.text.find("\n" + std::string(kCoreMark)) != std::string_view::npos;
+}
+
 std::string about_of(const BuiltinFile& file) {
   std::string out;
   for (const std::string& line : split_at(file.text, "\n")) {
@@ -141,7 +146,7 @@ std::string text_to_copy(const BuiltinFile& file) {
       const std::string to(value.substr(0, value.find_first_of(" \n")));
       out += std::string(kExtends) + file_beside(full_name(file), to);
       out += value.substr(to.size());
-    } else {
+    } else if (!line.starts_with(kCoreMark)) {
       out += line;
     }
   }

@@ -40,6 +40,8 @@ struct BuiltinFile {
 // What a file means by `extends: TO`: a path relative to it, or a built-in file.
 [[nodiscard]] std::string file_beside(const std::string& from, const std::string& to);
 
+// Whether the file has a comment that begins with `# core:`, which puts it in short lists.
+[[nodiscard]] bool is_core(const BuiltinFile& file);
 // What the file says that it shows, as one sentence.
 [[nodiscard]] std::string about_of(const BuiltinFile& file);
 // The file as a copy anywhere works: what it extends is named in full, and its schema is looked for

@@ -1,4 +1,5 @@
 #include "sim/serve/resp.hpp"
+#include "model/release.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -86,9 +87,9 @@ std::string nil_reply(RespVersion version) {
 
 std::string hello_reply(RespVersion version) {
   const bool is_old = version == RespVersion::two;
-  return (is_old ? "*6\r\n" : "%3\r\n") + bulk_reply("server") + bulk_reply("rejoin") +
-         bulk_reply("proto") + (is_old ? ":2\r\n" : ":3\r\n") + bulk_reply("mode") +
-         bulk_reply("standalone");
+  return (is_old ? "*8\r\n" : "%4\r\n") + bulk_reply("server") + bulk_reply("rejoin") +
+         bulk_reply("version") + bulk_reply(std::string(kVersion)) + bulk_reply("proto") +
+         (is_old ? ":2\r\n" : ":3\r\n") + bulk_reply("mode") + bulk_reply("standalone");
 }
 
 std::string error_reply(std::string text) {

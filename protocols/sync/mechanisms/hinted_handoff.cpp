@@ -107,7 +107,8 @@ std::vector<ParamSpec> params() {
      .keeps_hints = true,
      .example = "versions: hlc\n"
                 "sync:\n"
-                "  - hinted-handoff: { window: 1h, throttle: 4MiB }"});
+                "  - hinted-handoff: { window: 1h, throttle: 4MiB }"},
+    Rank::core);
 
 }  // namespace
 

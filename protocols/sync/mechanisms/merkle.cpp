@@ -98,7 +98,8 @@ std::vector<ParamSpec> params() {
      .keeps_index = true,
      .example = "versions: hlc\n"
                 "sync:\n"
-                "  - merkle: { period: 1h, depth: 4 }"});
+                "  - merkle: { period: 1h, depth: 4 }"},
+    Rank::core);
 
 }  // namespace
 

@@ -77,42 +77,51 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
   return std::make_unique<ReadRepairMechanism>();
 }
 
-[[maybe_unused]] const bool registered = Mechanisms::add({
-    .name = kName,
-    .help = "Writes the result of a read back to the replicas that differ from it",
-    .details =
-        "Only keys that are read get repaired, and a returning node counts as repaired at once. In "
-        "mode blocking, the client gets its answer once as many replicas as its level requires "
-        "hold the result durably (Cassandra's monotonic quorum reads). It gets an error if they do "
-        "not confirm within coordinator.timeout. In mode async, the client gets its answer at "
-        "once, and until the repair is done a later read can return older data than an earlier "
-        "one. A read at level one asks a single replica; with `background`, it asks the others "
-        "after answering the client (Cassandra's read_repair_chance, up to 3.11). Late replies are "
-        "compared too, until coordinator.timeout. A deleted key comes back if its tombstone has "
-        "been collected and one replica still has the value.",
-    .params =
-        {param_spec(
-             "mode", ParamType::choice, "blocking",
-             "`blocking` makes the client wait until the replicas are repaired; `async` does not",
-             {"blocking", "async"}),
-         param_spec("probability", ParamType::share, "100%",
-                    "share of reads that repair; a lower share saves traffic and repairs later"),
-         param_spec("scope", ParamType::choice, "all",
-                    "`all` repairs every queried replica that differs; `local` repairs only the "
-                    "coordinator's own copy, if it owns the key",
-                    {"all", "local"}),
-         param_spec("background", ParamType::flag, "true",
-                    "after answering, a read at level one checks the other replicas; with false it "
-                    "repairs nothing")},
-    .promises = {"monotonic-reads"},
-    .conditions = conditions(),
-    .refuses = &refuses,
-    .make = &make,
-    .exclusive = false,
-    .example = "versions: hlc\n"
-               "sync:\n"
-               "  - read-repair: { mode: async, probability: 10% }",
-});
+[[maybe_unused]] const bool registered = Mechanisms::add(
+    {
+        .name = kName,
+        .help = "Writes the result of a read back to the replicas that differ from it",
+        .details =
+            "Only keys that are read get repaired, and a returning node counts as repaired at "
+            "once. In "
+            "mode blocking, the client gets its answer once as many replicas as its level requires "
+            "hold the result durably (Cassandra's monotonic quorum reads). It gets an error if "
+            "they do "
+            "not confirm within coordinator.timeout. In mode async, the client gets its answer at "
+            "once, and until the repair is done a later read can return older data than an earlier "
+            "one. A read at level one asks a single replica; with `background`, it asks the others "
+            "after answering the client (Cassandra's read_repair_chance, up to 3.11). Late replies "
+            "are "
+            "compared too, until coordinator.timeout. A deleted key comes back if its tombstone "
+            "has "
+            "been collected and one replica still has the value.",
+        .params =
+            {param_spec("mode", ParamType::choice, "blocking",
+                        "`blocking` makes the client wait until the replicas are repaired; `async` "
+                        "does not",
+                        {"blocking", "async"}),
+             param_spec(
+                 "probability", ParamType::share, "100%",
+                 "share of reads that repair; a lower share saves traffic and repairs later"),
+             param_spec(
+                 "scope", ParamType::choice, "all",
+                 "`all` repairs every queried replica that differs; `local` repairs only the "
+                 "coordinator's own copy, if it owns the key",
+                 {"all", "local"}),
+             param_spec(
+                 "background", ParamType::flag, "true",
+                 "after answering, a read at level one checks the other replicas; with false it "
+                 "repairs nothing")},
+        .promises = {"monotonic-reads"},
+        .conditions = conditions(),
+        .refuses = &refuses,
+        .make = &make,
+        .exclusive = false,
+        .example = "versions: hlc\n"
+                   "sync:\n"
+                   "  - read-repair: { mode: async, probability: 10% }",
+    },
+    Rank::core);
 
 }  // namespace
 

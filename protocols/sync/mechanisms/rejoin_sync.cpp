@@ -90,46 +90,59 @@ std::vector<Condition> conditions() {
           condition::no_blind_copy()};
 }
 
-[[maybe_unused]] const bool registered = Mechanisms::add({
-    .name = kName,
-    .help = "When a node returns or gains a partition, copies the whole partition from a replica",
-    .details =
-        "The simplest strategy that works: a returning node assumes that it missed something and "
-        "fetches everything, keeping the newer of two versions of a key. Each return costs all of "
-        "the node's data, however short the outage. Without versions the copy overwrites, so a "
-        "write that arrives during the copy can be lost. Mode wipe drops keys that only this node "
-        "has; mode merge keeps them. A wipe waits until the last source has sent everything. It "
-        "merges instead if wiping could lose data that a majority holds: when owners are missing "
-        "from the map; when another owner (with source quorum, a majority of the other owners) was "
-        "not copied in full, which is always so with source freshest or one and more than two "
-        "copies; and when it had to accept unrepaired sources. Until the repair completes, the "
-        "node serves old data unless the gate fences it. Replicas may stay different: a member "
-        "that misses a write without leaving, through a lost datagram or an undetected outage, is "
-        "not repaired. A deleted key can be read again at a node that was cut off, or that has an "
-        "open gate and has not completed its repair.",
-    .params =
-        {param_spec("source", ParamType::choice, "freshest",
-                    "replicas to copy from: the most up-to-date one, the first that answers, the "
-                    "first in the map (or the next if it does not answer), a majority, or all",
-                    {"freshest", "one", "first", "quorum", "all"}),
-         param_spec("mode", ParamType::choice, "merge",
-                    "merge the copy into the local records, or replace them once it is complete",
-                    {"merge", "wipe"}),
-         param_spec(
-             "on_return", ParamType::flag, "true",
-             "a returning node copies all partitions that it owns; false copies only "
-             "newly gained or wiped ones and does not resume after a crash, as in systems that "
-             "stream data to new nodes and repair old ones in another way")},
-    .promises = {"acknowledged-writes-survive", "merge-never-regresses",
-                 "no-stale-read-after-repair"},
-    .conditions = conditions(),
-    .repairs = [](const Params& /*params*/) { return true; },
-    .make = &make,
-    .exclusive = false,
-    .example = "versions: hlc\n"
-               "sync:\n"
-               "  - rejoin-sync: { source: quorum }",
-});
+[[maybe_unused]] const bool registered = Mechanisms::add(
+    {
+        .name = kName,
+        .help =
+            "When a node returns or gains a partition, copies the whole partition from a replica",
+        .details =
+            "The simplest strategy that works: a returning node assumes that it missed something "
+            "and "
+            "fetches everything, keeping the newer of two versions of a key. Each return costs all "
+            "of "
+            "the node's data, however short the outage. Without versions the copy overwrites, so a "
+            "write that arrives during the copy can be lost. Mode wipe drops keys that only this "
+            "node "
+            "has; mode merge keeps them. A wipe waits until the last source has sent everything. "
+            "It "
+            "merges instead if wiping could lose data that a majority holds: when owners are "
+            "missing "
+            "from the map; when another owner (with source quorum, a majority of the other owners) "
+            "was "
+            "not copied in full, which is always so with source freshest or one and more than two "
+            "copies; and when it had to accept unrepaired sources. Until the repair completes, the "
+            "node serves old data unless the gate fences it. Replicas may stay different: a member "
+            "that misses a write without leaving, through a lost datagram or an undetected outage, "
+            "is "
+            "not repaired. A deleted key can be read again at a node that was cut off, or that has "
+            "an "
+            "open gate and has not completed its repair.",
+        .params =
+            {param_spec(
+                 "source", ParamType::choice, "freshest",
+                 "replicas to copy from: the most up-to-date one, the first that answers, the "
+                 "first in the map (or the next if it does not answer), a majority, or all",
+                 {"freshest", "one", "first", "quorum", "all"}),
+             param_spec(
+                 "mode", ParamType::choice, "merge",
+                 "merge the copy into the local records, or replace them once it is complete",
+                 {"merge", "wipe"}),
+             param_spec(
+                 "on_return", ParamType::flag, "true",
+                 "a returning node copies all partitions that it owns; false copies only "
+                 "newly gained or wiped ones and does not resume after a crash, as in systems that "
+                 "stream data to new nodes and repair old ones in another way")},
+        .promises = {"acknowledged-writes-survive", "merge-never-regresses",
+                     "no-stale-read-after-repair"},
+        .conditions = conditions(),
+        .repairs = [](const Params& /*params*/) { return true; },
+        .make = &make,
+        .exclusive = false,
+        .example = "versions: hlc\n"
+                   "sync:\n"
+                   "  - rejoin-sync: { source: quorum }",
+    },
+    Rank::core);
 
 }  // namespace
 

@@ -1,8 +1,11 @@
 #include "sim/app/check/report.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "model/text/strings.hpp"
 #include "reports/check_page.hpp"
 #include "reports/diagram.hpp"
 #include "reports/metric.hpp"
@@ -23,6 +26,13 @@ using Violations = std::vector<const Violation*>;
 Paint paint_of(const CheckedFile& checked) {
   if (checked.verdict() == "pass") return Paint::good;
   return checked.verdict() == "fail" ? Paint::bad : Paint::warn;
+}
+
+// It is wrapped only on a terminal, so that scripts find the model in the first line.
+void put_headline(reports::Page& page, const CheckedFile& checked) {
+  for (const std::string& line :
+       split_at(wrapped_for(STDOUT_FILENO, reports::as_one_line(checked.headline())), "\n"))
+    page.verbatim(line, 0, paint_of(checked));
 }
 
 // The violation with the shortest cycle is the easiest to verify by hand.
@@ -106,8 +116,7 @@ std::string check_summary(const std::vector<CheckedFile>& all) {
   std::size_t failed = 0;
   for (const CheckedFile& checked : all) {
     if (is_alone) {
-      // Not wrapped, so that the first line has the model however long the file's name is.
-      head.verbatim(checked.headline(), 0, check_report::paint_of(checked));
+      check_report::put_headline(head, checked);
       screen.add(checked.size_text(), {.paint = Paint::dim, .indent = 2});
     } else {
       // There may be no room for the notes themselves.
@@ -138,7 +147,7 @@ std::string check_summary(const std::vector<CheckedFile>& all) {
 
 std::string full_report(const CheckedFile& checked) {
   reports::Page page(report_width(), wants_colour());
-  page.verbatim(checked.headline(), 0, check_report::paint_of(checked));
+  check_report::put_headline(page, checked);
   page.paragraph(checked.size_text(), 0, 0, reports::Paint::dim);
   check_report::put_violations(page, checked);
   if (!checked.metrics.empty()) page.section("Metrics");
@@ -148,7 +157,7 @@ std::string full_report(const CheckedFile& checked) {
   for (const std::string& note : checked.notes) page.paragraph("- " + note, 2, 4);
   if (!checked.violations.empty()) {
     page.blank();
-    page.verbatim(checked.headline(), 0, check_report::paint_of(checked));
+    check_report::put_headline(page, checked);
   }
   return page.take();
 }

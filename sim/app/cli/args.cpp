@@ -155,8 +155,8 @@ std::uint64_t Args::seed(const std::string& flag) {
 }
 
 sim::SeedRange Args::seed_range(const std::string& flag, std::uint64_t count_max) {
-  const auto parse = [count_max](const std::string& word) {
-    return range_in(count_max != 0 && number_in(word).value_or(0) != 0 ? "1.." + word : word);
+  const auto parse = [](const std::string& word) {
+    return range_in(number_in(word).value_or(0) != 0 ? "1.." + word : word);
   };
   const auto accepts = [&parse](const std::string& word) {
     const auto range = parse(word);
@@ -165,18 +165,16 @@ sim::SeedRange Args::seed_range(const std::string& flag, std::uint64_t count_max
   const std::string word = text(flag);
   const auto out = parse(word);
   if (accepts(word)) {
-    if (count_max == 0 || out->last - out->first < count_max) return *out;
+    if (count_max == std::numeric_limits<std::uint64_t>::max() ||
+        out->last - out->first < count_max)
+      return *out;
     reject(flag, word, fmt::format("is more than {} seeds", count_max));
-  } else if (!out && number_in(word).value_or(0) != 0) {
-    reject(flag, word, "is not a range",
-           fmt::format("--runs {0} for that many seeds, or {1} 1..{0}", word, flag));
   } else {
-    const std::string count =
-        count_max == 0 ? "" : fmt::format("; or a number from 1 to {}", count_max);
     reject(flag, word,
            out ? "is empty: the first seed is larger than the last" : "is not a range of seeds",
-           respelled(word, accepts,
-                     "A..B, the first and the last seed, as in " + flag + " 1..1000" + count));
+           respelled(
+               word, accepts,
+               "A..B, the first and the last seed, as in " + flag + " 1..1000, or their number"));
   }
   return {.first = 1, .last = 1};
 }

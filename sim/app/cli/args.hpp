@@ -51,8 +51,8 @@ class Args {
   [[nodiscard]] MonotonicTime virtual_time(const std::string& flag, MonotonicTime otherwise);
   // A number, or a commit hash, so that CI tries other seeds at each commit.
   [[nodiscard]] std::uint64_t seed(const std::string& flag);
-  // `A..B`, inclusive. If `count_max` is not 0, it bounds the range, and `N` means `1..N`.
-  [[nodiscard]] sim::SeedRange seed_range(const std::string& flag, std::uint64_t count_max = 0);
+  // `A..B`, inclusive, or `N` for `1..N`.
+  [[nodiscard]] sim::SeedRange seed_range(const std::string& flag, std::uint64_t count_max);
   // One of Flag::choices; empty if the flag has neither a value nor a default.
   [[nodiscard]] std::string choice(const std::string& flag);
   // Of a list: the index of `word` in Flag::choices.

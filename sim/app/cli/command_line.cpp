@@ -3,10 +3,12 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
+#include "model/text/strings.hpp"
 #include "sim/app/cli/args.hpp"
 #include "sim/app/cli/completion.hpp"
-#include "sim/app/cli/help.hpp"
+#include "sim/app/help/help.hpp"
 
 namespace rejoin::app {
 
@@ -81,15 +83,29 @@ class FlagParser {
     if (flag.value.starts_with('[')) options_.back()->expected(0, 1);
   }
 
-  void reject_unknown_flags() {
+  [[nodiscard]] std::string flag_hint(const std::string& typed) const {
+    const std::string value = std::string(trimmed(typed, "-"));
+    const Flag* const format = find_flag(args_.flags(), "--format");
+    if (format != nullptr && std::ranges::count(format->choices, value) != 0)
+      return "did you mean `--format " + value + "`?";
     Words known = {"--help"};
+    Words common;
     for (const Flag& flag : args_.flags()) {
-      if (!flag.is_argument()) known.push_back(flag.name);
+      if (flag.is_argument()) continue;
+      known.push_back(flag.name);
+      if (flag.group <= FlagGroup::reports) common.push_back(flag.name);
     }
+    if (common.size() + 1 == known.size()) return hint_of(typed, known, "flags");
+    const std::string nearest = nearest_name(typed, known);
+    return (nearest.empty() ? "" : "did you mean `" + nearest + "`? ") +
+           "common flags: " + join(common) + "; `rejoin " + args_.command() + " --help` shows all";
+  }
+
+  void reject_unknown_flags() {
     for (const std::string& word : app_.remaining()) {
       if (word == "--") continue;
       args_.fail("`rejoin " + args_.command() + "` has no flag `" + without_value(word) + "`",
-                 hint_of(without_value(word), known, "flags"));
+                 flag_hint(without_value(word)));
     }
   }
 
@@ -116,17 +132,15 @@ class FlagParser {
 }  // namespace
 
 tl::expected<Action, std::string> parse_command_line(const Words& words) {
-  if (words.empty()) return tl::unexpected(no_such_command(""));
+  if (words.empty()) return printing(program_help());
   const std::string& first = words.front();
   Words rest(words.begin() + 1, words.end());
   if (first == kCompleteWord) return printing(completions(rest));
   if (std::string wrong = wrong_dash(words); !wrong.empty()) return tl::unexpected(wrong);
   if (first == "--version") return printing("rejoin " + std::string(kVersion) + "\n");
-  if (first == "help" || first == "--help" || first == "-h") {
-    const bool names_command =
-        !rest.empty() && (first == "help" || Commands::find(rest.front()) != nullptr);
-    if (!names_command) return printing(program_help());
-    rest.emplace_back("--help");  // `help run` is `run --help`
+  if (first == "--help" || first == "-h") {
+    if (rest.empty() || Commands::find(rest.front()) == nullptr) return printing(program_help());
+    rest.emplace_back("--help");  // `--help run` is `run --help`
     return parse_command_line(rest);
   }
   if (first.starts_with('-')) {

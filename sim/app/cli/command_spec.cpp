@@ -34,6 +34,15 @@ Flag Flag::repeatable() && {
   return std::move(*this);
 }
 
+Flag Flag::in(FlagGroup section) && {
+  group = section;
+  return std::move(*this);
+}
+
+std::string Flag::usage() const {
+  return (short_name.empty() ? "" : short_name + ", ") + name + (value.empty() ? "" : " " + value);
+}
+
 Words Flag::spellings() const {
   Words out = aliases;
   if (!short_name.empty()) out.push_back(short_name);
@@ -49,6 +58,33 @@ std::string Flag::description() const {
 Flags operator+(Flags first, const Flags& second) {
   first.insert(first.end(), second.begin(), second.end());
   return first;
+}
+
+std::string_view title_of(FlagGroup group) {
+  switch (group) {
+    case FlagGroup::common:
+      return "Arguments and common flags";
+    case FlagGroup::reports:
+      return "Report flags";
+    case FlagGroup::advanced:
+      return "Advanced flags";
+    case FlagGroup::distributed:
+      return "Flags for several machines";
+    case FlagGroup::maelstrom:
+      return "Flags for Maelstrom nodes";
+  }
+  return "";
+}
+
+Flags in_group(FlagGroup group, Flags flags) {
+  for (Flag& flag : flags) flag.group = group;
+  return flags;
+}
+
+std::map<FlagGroup, Flags> by_group(const Flags& flags) {
+  std::map<FlagGroup, Flags> out;
+  for (const Flag& flag : flags) out[flag.group].push_back(flag);
+  return out;
 }
 
 const Flag* find_flag(const Flags& flags, std::string_view spelling) {
@@ -86,9 +122,8 @@ std::vector<CommandSpec> listed_commands() {
 }
 
 std::string no_such_command(const std::string& name) {
-  return error_text(
-      name.empty() ? "`rejoin` needs a command" : "`rejoin` has no command `" + name + "`",
-      hint_of(name, names_of(listed_commands()), "commands"));
+  return error_text("`rejoin` has no command `" + name + "`",
+                    hint_of(name, names_of(listed_commands()), "commands"));
 }
 
 }  // namespace rejoin::app

@@ -6,6 +6,7 @@
 // 3. Results go to standard output, everything else to standard error.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -38,6 +39,10 @@ struct Completion {
 };
 using Completer = std::function<void(Completion&)>;
 
+// The sections of a command's help, in their order.
+enum class FlagGroup : std::uint8_t { common, reports, advanced, distributed, maelstrom };
+[[nodiscard]] std::string_view title_of(FlagGroup group);
+
 // A flag, or a positional argument if the name has no dash.
 struct Flag {
   std::string name;        // `--jobs`, `FILE`
@@ -45,31 +50,40 @@ struct Flag {
   std::string help;        // a sentence without its final period
   std::string fallback{};  // the default, as it would be typed
   std::string short_name{};
-  Words aliases{};  // older names, which only the manual mentions
+  Words aliases{};  // other names, which only the man page mentions
   Words choices{};  // for Args::choice and for completion
   Completer completer{};
   bool is_repeatable = false;
+  FlagGroup group = FlagGroup::common;
 
   [[nodiscard]] Flag with_short(std::string other) &&;
   [[nodiscard]] Flag with_alias(std::string other) &&;
   [[nodiscard]] Flag with_choices(Words names) &&;
   [[nodiscard]] Flag completed_by(Completer source) &&;
   [[nodiscard]] Flag repeatable() &&;
+  [[nodiscard]] Flag in(FlagGroup section) &&;
 
   [[nodiscard]] bool is_argument() const { return !name.starts_with('-'); }
   // The name, the short name and the aliases.
   [[nodiscard]] Words spellings() const;
+  // `-j, --jobs N`
+  [[nodiscard]] std::string usage() const;
   // "Stop after N seeds (default: 200)."
   [[nodiscard]] std::string description() const;
 };
 using Flags = std::vector<Flag>;
 [[nodiscard]] Flags operator+(Flags first, const Flags& second);
+[[nodiscard]] Flags in_group(FlagGroup group, Flags flags);
+[[nodiscard]] std::map<FlagGroup, Flags> by_group(const Flags& flags);
 // By any of its spellings. Null if there is none.
 [[nodiscard]] const Flag* find_flag(const Flags& flags, std::string_view spelling);
 
 class Args;
 using Action = std::function<ExitStatus()>;
 [[nodiscard]] Action printing(std::string text);
+
+// The sections of `rejoin --help`.
+enum class Task : std::uint8_t { replay, search, compare, own_system, look_up, other };
 
 struct CommandSpec {
   struct Example {
@@ -83,10 +97,12 @@ struct CommandSpec {
   using Exits = std::map<ExitStatus, std::string_view>;
 
   std::string_view name;
-  int order = 1'000;           // in lists of commands; ties are sorted by name
+  int order = 1'000;  // in lists of commands; ties are sorted by name
+  Task task = Task::other;
   std::string_view usage{};    // the arguments: `FILE...`
   std::string_view summary{};  // a sentence without its final period; empty hides the command
   std::string_view details{};  // for the manual
+  std::string_view guide{};    // its page in the manual: `guides/fuzz`
   std::vector<Example> examples{};
   Exits exits{};              // in addition to, or instead of, those of every command
   std::vector<Path> paths{};  // files that the command uses although no flag names them

@@ -34,8 +34,10 @@ enum class ExitStatus : int {
 // Replaces each name by its value, in order. A line that uses an empty value is left out.
 using TemplateValues = std::vector<std::pair<std::string_view, std::string>>;
 [[nodiscard]] std::string filled_template(std::string_view text, const TemplateValues& values);
-void print(std::string_view text);        // to standard output
-void print_error(std::string_view text);  // to standard error
+void print(std::string_view text);  // to standard output
+// On a terminal, these two wrap lines that are too long, except commands and quoted source lines.
+void print_wrapped(std::string_view text);  // to standard output
+void print_error(std::string_view text);    // to standard error
 // Screen lines that print_error() has written.
 [[nodiscard]] std::size_t& error_lines();
 // Prints to standard error and returns `status`.

@@ -93,7 +93,7 @@ void complete_directories(Completion& line) {
 
 void complete_scenarios(Completion& line) {
   line.paths = "scenarios";
-  line.add(listed_names("scenarios"));
+  line.add(line.word.empty() ? core_scenario_names() : listed_names("scenarios"));
 }
 
 void complete_strategies(Completion& line) {
@@ -130,11 +130,8 @@ std::string completions(Words words) {
   Completion line{.word = words.empty() ? "" : words.back()};
   if (words.size() <= 1) {
     complete_commands(line);
-    line.candidates.emplace_back("help", "Show the flags and examples of a command");
   } else if (const CommandSpec* const command = Commands::find(words.front())) {
     complete_command_line(line, *command, words);
-  } else if (words.size() == 2 && words.front() == "help") {
-    complete_commands(line);
   } else if (words.front() == "--bug") {
     line.add(listed_names("mutants"));
   }

@@ -5,15 +5,19 @@
 
 #include "model/distribution.hpp"
 #include "model/text/listing.hpp"
+#include "model/text/strings.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/run/timeline/workload.hpp"
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/yaml/merge.hpp"
 
 namespace rejoin::app {
 
 namespace maelstrom_options {
 namespace {
+
+using rejoin::to_text;  // which that of a TraceLine would hide
 
 // Stands for no latency. If messages took no time at all, virtual time would stand still while two
 // nodes exchange them.
@@ -38,36 +42,37 @@ std::string file_of(const std::string& workload) {
 }
 
 Flags test_flags() {
-  return {
-      {"--node-count", "N",
-       "Maelstrom: run N nodes. With any of these flags, the others have Maelstrom's defaults",
-       "5"},
-      {"--time-limit", "SECONDS", "Maelstrom: send requests for this long", "60"},
-      {"--rate", "N", "Maelstrom: send about N requests per second", "5"},
-      {"--concurrency", "N", "Maelstrom: use N clients; 2n is two per node", "1n"},
-      {"--latency", "MS", "Maelstrom: the mean delay between servers", "0"},
-      Flag{"--latency-dist", "NAME", "Maelstrom: constant, uniform or exponential", "constant"}
-          .with_choices({"constant", "uniform", "exponential"}),
-      Flag{"--nemesis", "partition", "Maelstrom: partition the nodes (default: no faults)"}
-          .with_choices({"partition"}),
-      {"--nemesis-interval", "SECONDS", "Maelstrom: the mean time between its changes", "10"},
-      Flag{"--topology", "NAME", "Maelstrom: grid, line, total, tree, or tree2 to tree4", "grid"}
-          .with_choices({"grid", "line", "total", "tree", "tree2", "tree3", "tree4"}),
-      {"--availability", "SHARE", "Maelstrom: the requests that must succeed: total, or 0 to 1"},
-      {"--consistency-models", "NAME,...", "Maelstrom: check transactions against these",
-       "strict-serializable"},
-      {"--key-count", "N", "Maelstrom: use N keys at a time"},
-      {"--max-txn-length", "N", "Maelstrom: the most operations in a transaction", "4"},
-      {"--max-writes-per-key", "N", "Maelstrom: the most writes of one key", "16"}};
+  return {{"--node-count", "N",
+           "Run N nodes. With any of these flags, the others have Maelstrom's defaults", "5"},
+          {"--time-limit", "SECONDS", "Send requests for this long", "60"},
+          {"--rate", "N", "Send about N requests per second, or none for 0", "5"},
+          {"--concurrency", "N", "Use N clients; 2n is two per node", "1n"},
+          {"--latency", "MS", "The mean delay between servers", "0"},
+          Flag{"--latency-dist", "NAME",
+               "The shape of that delay: constant, uniform or exponential", "constant"}
+              .with_choices({"constant", "uniform", "exponential"}),
+          Flag{"--nemesis", "partition", "Partition the nodes (default: no faults)"}.with_choices(
+              {"partition"}),
+          {"--nemesis-interval", "SECONDS", "The mean time between partitions and heals", "10"},
+          Flag{"--topology", "NAME", "For broadcast: grid, line, total, tree, or tree2 to tree4",
+               "grid"}
+              .with_choices({"grid", "line", "total", "tree", "tree2", "tree3", "tree4"}),
+          {"--availability", "SHARE", "The requests that must succeed: total, or 0 to 1"},
+          {"--consistency-models", "NAME,...", "Check transactions against these",
+           "strict-serializable"},
+          {"--key-count", "N", "Use N keys at a time"},
+          {"--max-txn-length", "N", "The most operations in a transaction", "4"},
+          {"--max-writes-per-key", "N", "The most writes of one key", "16"}};
 }
 
 // Turns the flags into overrides of a built-in scenario.
 class Translator {
  public:
-  Translator(Args& args, std::string workload) : args_(args), workload_(std::move(workload)) {}
+  Translator(Args& args, std::string workload, std::uint64_t node_count)
+      : args_(args), workload_(std::move(workload)), node_count_(node_count) {}
 
   std::vector<sim::Override> translate() {
-    const auto nodes = args_.number<std::int64_t>("--node-count", 1, kNodesMax);
+    const auto nodes = static_cast<std::int64_t>(node_count_);
     const std::int64_t clients = read_concurrency(nodes);
     const Duration lasts = read_seconds("--time-limit");
     set("cluster.nodes", std::to_string(nodes));
@@ -82,6 +87,7 @@ class Translator {
       set("cluster.system.topology", args_.choice("--topology"));
     }
     read_model_flags();
+    if (is_idle()) replace_load(lasts);
     return std::move(out_);
   }
 
@@ -127,9 +133,20 @@ class Translator {
     return 1;
   }
 
+  [[nodiscard]] bool is_idle() const { return parse_millionths(args_.text("--rate")) == 0; }
+
+  // With `--rate 0`, the nodes run for the time limit without any client.
+  void replace_load(Duration lasts) {
+    std::erase_if(out_,
+                  [](const sim::Override& each) { return each.path.starts_with("timeline."); });
+    set("timeline", std::string(sim::kUnset));
+    set("timeline", "[{ label: load, at: " + to_text(lasts) + " }]");
+  }
+
   // Jepsen gives a request only to an idle client, so a slow node gets no backlog. A closed loop
   // does the same.
   void read_rate(std::int64_t clients, Duration lasts) {
+    if (is_idle()) return;
     const std::int64_t rate = read_millionths("--rate", "requests per second");
     const Duration period = Duration(1s) * clients * kMillion / rate;
     const Duration mean = std::max(period - 2 * kLeastLatency, period / 2);
@@ -214,8 +231,33 @@ class Translator {
 
   Args& args_;
   const std::string workload_;
+  const std::uint64_t node_count_;
   std::vector<sim::Override> out_;
 };
+
+// `enumerate` has a --nodes of its own.
+bool names_nodes(const Args& args) {
+  return find_flag(args.flags(), "--nodes")->group == FlagGroup::maelstrom && args.has("--nodes");
+}
+
+// Returns the number of nodes. As in Maelstrom, --node-count overrides --nodes.
+std::uint64_t read_nodes(Args& args, Selection& selection) {
+  if (args.has("--node-count") || !names_nodes(args))
+    return args.number("--node-count", 1, kNodesMax);
+  const Words names = args.list("--nodes");
+  const std::size_t first = !names.empty() && names.front() == "n0" ? 0 : 1;
+  bool is_valid = !names.empty() && names.size() <= kNodesMax;
+  for (std::size_t i = 0; i < names.size(); ++i)
+    is_valid &= trimmed(names[i], " ") == "n" + std::to_string(first + i);
+  if (!is_valid) {
+    args.reject("--nodes", args.text("--nodes"), "is not valid",
+                "consecutive names from n0 or n1, as in n1,n2,n3; or use --node-count");
+    return 1;
+  }
+  if (first == 1)
+    selection.overrides.push_back({.path = "cluster.system.first-node", .value = "1"});
+  return names.size();
+}
 
 void read_test_flags(Args& args, const std::string& first, Selection& selection) {
   const Words names = workloads();
@@ -227,13 +269,15 @@ void read_test_flags(Args& args, const std::string& first, Selection& selection)
         first + " applies only to a built-in Maelstrom workload, not to " + selection.files.back(),
         "use --workload instead of the file, or change the file with --set");
   }
+  const std::uint64_t nodes = read_nodes(args, selection);
+  // One flag is always repeated, because --bin is repeated as --maelstrom.
+  selection.maelstrom_flags = " --node-count " + std::to_string(nodes);
   for (const Flag& flag : test_flags()) {
     args.forbid_empty({flag.name});
-    // One flag is always repeated, because --bin is repeated as --maelstrom.
-    if (!args.has(flag.name) && flag.name != "--node-count") continue;
+    if (!args.has(flag.name) || flag.name == "--node-count") continue;
     selection.maelstrom_flags += " " + flag.name + " " + shell_word(args.text(flag.name));
   }
-  selection.maelstrom_overrides = Translator(args, *workload).translate();
+  selection.maelstrom_overrides = Translator(args, *workload, nodes).translate();
   selection.maelstrom_overrides.push_back(
       {.path = "about",
        .value = "'As in Maelstrom, with" + replaced(selection.maelstrom_flags, "'", "''") + ".'"});
@@ -244,20 +288,41 @@ void read_test_flags(Args& args, const std::string& first, Selection& selection)
 
 Flags maelstrom_flags() {
   const Words workloads = maelstrom_options::workloads();
-  return Flags{Flag{"--maelstrom", "PROGRAM",
-                    "Run a Maelstrom node, such as ./node or \"python3 node.py\"; needs no FILE"}
-                   .with_alias("--bin")
-                   .completed_by(complete_files),
-               Flag{"--workload", "WORKLOAD",
-                    "The Maelstrom workload: " + join_words(workloads, "or"), "lin-kv"}
-                   .with_short("-w")
-                   .with_choices(workloads)} +
-         maelstrom_options::test_flags();
+  return in_group(
+      FlagGroup::maelstrom,
+      Flags{Flag{"--maelstrom", "PROGRAM",
+                 "Run a Maelstrom node, such as ./node or \"python3 node.py\"; needs no FILE"}
+                .with_alias("--bin")
+                .completed_by(complete_files),
+            Flag{"--workload", "WORKLOAD", "The Maelstrom workload: " + join_words(workloads, "or"),
+                 "lin-kv"}
+                .with_short("-w")
+                .with_choices(workloads)} +
+          maelstrom_options::test_flags() +
+          Flags{{"--nodes", "NAME,...", "Run nodes with these names, such as n1,n2,n3"}});
+}
+
+Flags maelstrom_log_flags() {
+  return in_group(FlagGroup::maelstrom,
+                  {{"--log-stderr", "", "Print the lines that nodes write to standard error"},
+                   {"--log-net-send", "", "Print each message when it is sent"},
+                   {"--log-net-recv", "", "Print each message when it is received"}});
+}
+
+std::optional<TracePrinter::Log> read_maelstrom_log(Args& args) {
+  const Words flags = names_of(maelstrom_log_flags());
+  if (args.first_given(flags).empty()) return std::nullopt;
+  if (args.has("--trace"))
+    args.forbid(flags, "cannot be combined with --trace, which prints every event");
+  return TracePrinter::Log{.output = args.has("--log-stderr"),
+                           .sent = args.has("--log-net-send"),
+                           .received = args.has("--log-net-recv")};
 }
 
 // A file that is given as well runs with this node instead of the built-in workload.
 void read_maelstrom(Args& args, Selection& selection) {
-  const Words test_flags = names_of(maelstrom_options::test_flags());
+  Words test_flags = names_of(maelstrom_options::test_flags());
+  if (maelstrom_options::names_nodes(args)) test_flags.emplace_back("--nodes");
   const std::string node = args.text("--maelstrom");
   if (node.empty()) {
     const std::string hint = "--maelstrom ./node --workload " + args.text("--workload");

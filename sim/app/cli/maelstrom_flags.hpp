@@ -5,11 +5,16 @@
 #pragma once
 
 #include "sim/app/cli/args.hpp"
+#include "sim/app/outputs/trace.hpp"
 
 namespace rejoin::app {
 
 [[nodiscard]] Flags maelstrom_flags();
 // Chooses the workload's scenario if `selection` has no file.
 void read_maelstrom(Args& args, Selection& selection);
+
+// --log-stderr, --log-net-send and --log-net-recv, for `run`.
+[[nodiscard]] Flags maelstrom_log_flags();
+[[nodiscard]] std::optional<TracePrinter::Log> read_maelstrom_log(Args& args);
 
 }  // namespace rejoin::app

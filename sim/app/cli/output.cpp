@@ -34,6 +34,10 @@ void print(std::string_view text) {
   std::fwrite(safe.data(), 1, safe.size(), stdout);
 }
 
+void print_wrapped(std::string_view text) {
+  print(wrapped_for(STDOUT_FILENO, text));
+}
+
 std::size_t& error_lines() {
   static std::size_t lines = 0;
   return lines;
@@ -41,7 +45,7 @@ std::size_t& error_lines() {
 
 void print_error(std::string_view text) {
   std::fflush(stdout);  // in the order in which they were said
-  const std::string safe = escape_controls(text);
+  const std::string safe = wrapped_for(STDERR_FILENO, escape_controls(text));
   std::fwrite(safe.data(), 1, safe.size(), stderr);
   error_lines() += reports::rows_on_screen(safe, report_width());
 }

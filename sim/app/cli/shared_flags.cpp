@@ -3,11 +3,30 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <limits>
 
+#include "model/text/strings.hpp"
 #include "sim/app/cli/maelstrom_flags.hpp"
 #include "sim/app/cli/strategies.hpp"
+#include "sim/scenario/builtin.hpp"
 
 namespace rejoin::app {
+
+namespace shared_flags {
+namespace {
+
+// The scenario in the first example of a command that has one.
+std::string example_file(const std::string& command) {
+  for (const CommandSpec::Example& example : Commands::find(command)->examples) {
+    const Words words = split_at(example.words, " ");
+    if (words.size() > 1 && !sim::builtins_named(words[1]).empty())
+      return std::string(example.words.substr(command.size() + 1));
+  }
+  return "t0-t5";
+}
+
+}  // namespace
+}  // namespace shared_flags
 
 Flag file_argument(std::string help) {
   return Flag{"FILE", "", std::move(help)}.repeatable().completed_by(complete_scenarios);
@@ -33,7 +52,8 @@ Flags selection_flags(Flag file) {
          Flags{Flag{"--system", "SYSTEM",
                     "Run this system on the nodes: a name from `rejoin list systems`, or a "
                     "scenario file that has one"}
-                   .completed_by(complete_listed("systems"))} +
+                   .completed_by(complete_listed("systems"))
+                   .in(FlagGroup::advanced)} +
          maelstrom_flags() +
          Flags{{"--no-expect", "", "Ignore the file's expectations: every violation is a failure"}};
 }
@@ -65,7 +85,9 @@ Selection read_changes(Args& args, Words files) {
 void check_file_count(Args& args, const Words& files) {
   const std::string command = "rejoin " + args.command();
   if (files.empty()) {
-    args.fail("`" + command + "` needs a scenario file", command + " scenarios/seed/t0-t5.yaml");
+    args.fail("`" + command + "` needs a scenario file",
+              "try `" + command + " " + shared_flags::example_file(args.command()) +
+                  "`; `rejoin list scenarios` shows more");
   } else if (files.size() > 1 && !Commands::find(args.command())->usage.ends_with("...")) {
     args.fail("`" + command + "` takes one scenario file at a time");
   }
@@ -80,6 +102,34 @@ Selection read_selection(Args& args, Words files) {
   return out;
 }
 
+Flag seeds_flag() {
+  return Flag{"--seeds", "A..B", "Run the seeds from A to B, inclusive; N stands for 1..N"}.in(
+      FlagGroup::advanced);
+}
+
+sim::SeedRange read_seeds(Args& args, std::uint64_t first, std::uint64_t count_max) {
+  if (!args.text("--seeds").empty()) {
+    args.forbid({"--seed", "--runs"}, "cannot be combined with --seeds");
+    return args.seed_range("--seeds", count_max);
+  }
+  const std::uint64_t runs = std::max<std::uint64_t>(args.number("--runs", 1, count_max), 1);
+  if (first > std::numeric_limits<std::uint64_t>::max() - (runs - 1)) {
+    args.fail("there are not " + std::to_string(runs) + " seeds from " + std::to_string(first) +
+              " on");
+  }
+  return {.first = first, .last = first + (runs - 1)};
+}
+
+void read_trials(Args& args, Selection& selection) {
+  if (args.first_given({"--runs", "--seeds"}).empty()) return;
+  args.forbid_empty({"--runs", "--seeds"});
+  if (std::ranges::count(selection.overrides, "trials", &sim::Override::path) != 0)
+    args.forbid({"--runs", "--seeds"}, "cannot be combined with --set trials");
+  const sim::SeedRange seeds = read_seeds(args, 1, std::numeric_limits<std::uint32_t>::max());
+  if (args.has("--seeds")) selection.seed = seeds.first;
+  selection.overrides.push_back({.path = "trials", .value = std::to_string(seeds.count())});
+}
+
 Flag jobs_flag() {
   return Flag{"--jobs", "N", "Use N processes (default: all cores)"}.with_short("-j");
 }
@@ -92,27 +142,33 @@ std::uint32_t read_jobs(Args& args) {
 }
 
 Flag verbose_flag() {
-  return Flag{"--verbose", "", "Print the full report"}.with_short("-v");
+  return Flag{"--verbose", "", "Print the full report"}.with_short("-v").in(FlagGroup::reports);
 }
 
 Flag format_flag() {
-  return Flag{"--format", "FORMAT", "Print text or json", "text"}.with_choices({"text", "json"});
+  return Flag{"--format", "FORMAT", "Print text or json", "text"}
+      .with_choices({"text", "json"})
+      .in(FlagGroup::reports);
 }
 
 Flags search_flags(std::string max_time_help, std::string save_dir_help) {
   return {jobs_flag(),
           Flag{"--exitfirst", "", "Stop at the first failure"}.with_short("-x"),
-          {"--max-failures", "N", "Stop after N failures"},
+          Flag{"--max-failures", "N", "Stop after N failures"}.in(FlagGroup::advanced),
           {"--max-time", "TIME", std::move(max_time_help)},
-          Flag{"--save-dir", "DIR", std::move(save_dir_help)}.completed_by(complete_directories),
-          {"--no-shrink", "", "Save failures without shrinking them"},
+          Flag{"--save-dir", "DIR", std::move(save_dir_help)}
+              .completed_by(complete_directories)
+              .in(FlagGroup::advanced),
+          Flag{"--no-shrink", "", "Save failures without shrinking them"}.in(FlagGroup::advanced),
           reseeds_flag()};
 }
 
 Flag reseeds_flag() {
-  return {"--reseeds", "N",
-          "Record in how many of N reseeded runs a saved failure of an external system fails, to "
-          "confirm a fix later (default: 10, or down to 5 for long runs)"};
+  return Flag{
+      "--reseeds", "N",
+      "Record in how many of N reseeded runs a saved failure of an external system fails, to "
+      "confirm a fix later (default: 10, or down to 5 for long runs)"}
+      .in(FlagGroup::advanced);
 }
 
 std::optional<std::uint32_t> read_reseeds(Args& args) {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 
@@ -28,6 +29,16 @@ inline constexpr std::string_view kNodePath = "cluster.system.maelstrom";
 [[nodiscard]] Selection read_changes(Args& args, Words files);
 // Fails if there is no file, or if there are several and the command's usage allows only one.
 void check_file_count(Args& args, const Words& files);
+
+// --seeds. The command also declares --seed and --runs, whose defaults differ.
+[[nodiscard]] Flag seeds_flag();
+// The range of --seeds, or else --runs seeds from `first` on.
+[[nodiscard]] sim::SeedRange read_seeds(
+    Args& args, std::uint64_t first,
+    std::uint64_t count_max = std::numeric_limits<std::uint64_t>::max());
+
+// Turns --runs or --seeds into the `trials` and the first seed of the files.
+void read_trials(Args& args, Selection& selection);
 
 [[nodiscard]] Flag jobs_flag();
 // The number of cores if the flag is absent.

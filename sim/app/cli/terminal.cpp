@@ -13,12 +13,15 @@
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "model/text/utf8.hpp"
+#include "reports/terminal/screen.hpp"
 #include "sim/app/commit.hpp"
 #include "sim/app/guard.hpp"
 
 namespace rejoin::app {
 
 namespace {
+
+constexpr std::size_t kWidthMin = 60;  // below it, wrapped tables say nothing
 
 std::atomic<double> interrupted_at = -1;  // in seconds; negative until then
 
@@ -95,9 +98,13 @@ bool is_long_search(const sim::FuzzProgress& progress) {
 
 std::size_t report_width() {
   constexpr std::size_t kElsewhere = 100;
-  constexpr std::size_t kLeast = 60;  // below it, wrapped tables say nothing
   if (::isatty(STDOUT_FILENO) != 1) return kElsewhere;
-  return std::max(width_of(STDOUT_FILENO), kLeast);
+  return std::max(width_of(STDOUT_FILENO), kWidthMin);
+}
+
+std::string wrapped_for(int file, std::string_view text) {
+  if (::isatty(file) != 1) return std::string(text);
+  return reports::wrap_long_lines(text, std::max(width_of(file), kWidthMin));
 }
 
 double progress_seconds() {

@@ -31,6 +31,9 @@ class Interruptible {
 // Columns for what goes to standard output: of the terminal that it is, else 100.
 [[nodiscard]] std::size_t report_width();
 
+// If `file` is a terminal, `text` with its long lines wrapped. Elsewhere, tools expect whole lines.
+[[nodiscard]] std::string wrapped_for(int file, std::string_view text);
+
 // Real seconds since some point in the past. For progress alone: it works in the midst of a run.
 [[nodiscard]] double progress_seconds();
 

@@ -114,7 +114,8 @@ Flags declare_flags() {
   return Flags{Flag{"ACTION", "", "status or report"}.with_choices({"status", "report"}),
                Flag{"DIR", "", "The directory in which `fuzz` saved failures, or one above it",
                     "results/fuzz"}
-                   .completed_by(complete_directories)} +
+                   .completed_by(complete_directories),
+               format_flag()} +
          output_flags(infos_of(kFormats), "into DIR");
 }
 
@@ -123,19 +124,21 @@ Action read_flags(Args& args) {
     args.fail("`rejoin campaign` needs an action", "choices: status, report");
   const CampaignCommand command{.report = args.choice("ACTION") == "report",
                                 .folder = args.text("DIR"),
-                                .outputs = read_outputs(args, infos_of(kFormats))};
+                                .outputs = read_outputs_and_format(args, infos_of(kFormats))};
   return [command] { return execute(command); };
 }
 
 const bool kRegistered = Commands::add(
     {.name = "campaign",
      .order = 60,
+     .task = Task::search,
      .usage = "status|report [DIR]",
-     .summary = "Show the progress of searches, and the failures found at each commit",
+     .summary = "Show the progress and the history of searches",
      .details = "Every `rejoin fuzz` is recorded in the directory in which it saves failures. "
                 "`status` shows the latest campaign and any unfinished ones. `report` shows all "
                 "campaigns, and each failure with its smallest file and the commits at which it "
                 "was found, was fixed and came back.",
+     .guide = "reference/campaigns",
      .examples = {{"campaign status", "Show the progress of `fuzz --on slurm`."},
                   {"campaign report --open", "Open the history in a browser."}},
      .exits = {{ExitStatus::as_expected, "The history was shown, even if it contains failures."},

@@ -213,6 +213,7 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "check",
      .order = 130,
+     .task = Task::own_system,
      .usage = "HISTORY...",
      .summary = "Check histories from real clusters or other tools",
      .details =
@@ -220,6 +221,7 @@ const bool kRegistered = Commands::add(
          "`jepsen.log`, or the events as JSON), or JSON lines that any program can write. The "
          "model decides what must hold, such as linearizability or the isolation of transactions. "
          "Other invariants detect stale reads and violations of session guarantees.",
+     .guide = "guides/history",
      .examples = {{"check store/latest/history.edn", "Check a history, and infer its model."},
                   {"check history.edn --model list-append --consistency-models snapshot-isolation",
                    "Check transactions for snapshot isolation."},

@@ -255,31 +255,41 @@ Flags declare_flags() {
                   "Try each of these values; with several paths, every combination"}
                  .repeatable()
                  .completed_by(complete_settings),
-             {"--seeds", "N|A..B",
-              "Run seeds 1 to N, or A to B, with each strategy; without it, a file with a `goal` "
-              "or `candidates` runs only those that matter",
+             {"--runs", "N",
+              "Run N seeds with each strategy; without it, a file with a `goal` or `candidates` "
+              "runs only those that matter",
               "30"},
+             Flag{"--seed", "N", "Start with this seed", "1"}.in(FlagGroup::advanced),
+             seeds_flag(),
              jobs_flag(),
              Flag{"--reference", "A", "Show differences from this strategy (default: the first)"}
-                 .completed_by(compared),
+                 .completed_by(compared)
+                 .in(FlagGroup::reports),
              Flag{
                  "--metrics", "A,B,...",
                  "Show these metrics instead of costs and wrong answers; see `rejoin list metrics`"}
-                 .completed_by(complete_listed("metrics")),
+                 .completed_by(complete_listed("metrics"))
+                 .in(FlagGroup::reports),
              Flag{"--save-baseline", "NAME", "Save the results below results/baselines/"}
-                 .completed_by(complete_baselines),
+                 .completed_by(complete_baselines)
+                 .in(FlagGroup::advanced),
              Flag{"--baseline", "NAME",
                   "Compare with saved results, and exit with 1 on a regression"}
-                 .completed_by(complete_baselines)} +
-         output_flags(infos_of(kFormats)) + Flags{verbose_flag()} +
+                 .completed_by(complete_baselines)
+                 .in(FlagGroup::advanced)} +
+         Flags{verbose_flag(), format_flag()} + output_flags(infos_of(kFormats)) +
          spread_flags("runs", "100, or one for each core if they are long") +
-         Flags{{"--no-confirm", "", "Do not run the winners of a scaled comparison at full size"},
-               {"--no-hazards", "",
-                "Do not test the winner against the standard hazards, with more data, or without "
-                "tombstones"},
-               {"--restart", "", "Run everything again instead of resuming"},
-               Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}
-                   .completed_by(complete_files)};
+         in_group(
+             FlagGroup::advanced,
+             Flags{
+                 {"--no-confirm", "", "Do not run the winners of a scaled comparison at full size"},
+                 {"--no-hazards", "",
+                  "Do not test the winner against the standard hazards, with more data, or without "
+                  "tombstones"},
+                 {"--restart", "", "Run everything again instead of resuming"}}) +
+         Flags{Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}
+                   .completed_by(complete_files)
+                   .in(FlagGroup::distributed)};
 }
 
 // Appends `item`, which is part of the flag's `value`, unless it is empty or a duplicate.
@@ -327,7 +337,7 @@ std::vector<Vary> read_vary(Args& args) {
     } else if (same_name(vary.path, "sync")) {
       args.reject("--vary", vary.path, "has a flag of its own", "--sync A,B");
     } else if (same_name(vary.path, "seed") || same_name(vary.path, "trials")) {
-      args.reject("--vary", vary.path, "has a flag of its own", "--seeds N or A..B");
+      args.reject("--vary", vary.path, "has a flag of its own", "--runs N, or --seeds A..B");
     } else if (const std::string section = normal_name(vary.path.substr(0, vary.path.find('.')));
                section == "goal" || section == "candidates" || section == "conditions" ||
                same_name(vary.path, "incidents")) {
@@ -394,27 +404,28 @@ Action read_flags(Args& args) {
   command.selection = {
       .files = args.all("FILE"), .overrides = read_overrides(args), .is_compared = true};
   command.vary = read_vary(args);
-  command.seeds = args.seed_range("--seeds", kSeedsMax);
+  command.seeds = read_seeds(args, args.seed("--seed"), kSeedsMax);
   command.jobs = read_jobs(args);
   command.reference = args.text("--reference");
   command.metrics = read_metrics(args);
   command.save_baseline = read_baseline_name(args, "--save-baseline");
   command.baseline = read_baseline_name(args, "--baseline");
-  command.outputs = read_outputs(args, infos_of(kFormats));
+  command.outputs = read_outputs_and_format(args, infos_of(kFormats));
   command.verbose = args.has("--verbose");
   read_subjects(args, command);
   args.forbid_empty({"--on", "--chunk", "--chunk-size", "--attempts", "--tasks"});
-  command.needs_all_seeds =
-      args.has("--seeds") || !command.baseline.empty() || !command.save_baseline.empty();
+  command.needs_all_seeds = args.has("--seeds") || args.has("--runs") ||
+                            !command.baseline.empty() || !command.save_baseline.empty();
   command.may_confirm = !args.has("--no-confirm");
   command.runs_hazards = !args.has("--no-hazards");
   command.restart = args.has("--restart");
   command.spread = read_spread(args, command.jobs);
   command.chunk = args.text("--chunk");
   if (!command.chunk.empty()) {
-    args.forbid({"--on", "--restart", "--out", "--open", "--baseline", "--save-baseline",
-                 "--reference", "--metrics", "--verbose", "--no-confirm", "--no-hazards"},
-                "cannot be combined with --chunk, which only writes runs");
+    args.forbid(
+        {"--on", "--restart", "--format", "--out", "--open", "--baseline", "--save-baseline",
+         "--reference", "--metrics", "--verbose", "--no-confirm", "--no-hazards"},
+        "cannot be combined with --chunk, which only writes runs");
   }
   return [command] { return execute(command); };
 }
@@ -422,20 +433,22 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "compare",
      .order = 110,
+     .task = Task::compare,
      .usage = "FILE",
-     .summary = "Compare the cost and correctness of sync strategies on the same seeds",
+     .summary = "Compare the cost and correctness of sync strategies",
      .details =
          "Every strategy gets the same faults, clients and delays, so differences are paired by "
          "seed and have 95% confidence intervals. The report recommends the strategy that best "
          "meets the file's `goal`, and says which standard hazards it does not survive. Violations "
          "that the file expects disqualify no strategy.",
+     .guide = "guides/compare",
      .examples = {{"compare which-sync",
                    "Show which of the usual sync designs survive six common incidents."},
                   {"compare compare/outages",
                    "Recommend one of the file's candidates for each length of outage."},
                   {"compare compare/rejoin --sync none,rejoin-sync,merkle",
                    "Compare three strategies over 30 seeds."},
-                  {"compare compare/rejoin --sync merkle,hinted-handoff+merkle --seeds 100 --open",
+                  {"compare compare/rejoin --sync merkle,hinted-handoff+merkle --runs 100 --open",
                    "Measure whether hints help Merkle trees, and open the report in a browser."}},
      .exits = {{ExitStatus::as_expected, "Nothing failed."},
                {ExitStatus::not_as_expected,

@@ -136,7 +136,7 @@ const bool kRegistered = Commands::add(
     {.name = "completion",
      .order = 150,
      .usage = "bash|zsh|fish",
-     .summary = "Print a script that completes commands, flags and names in your shell",
+     .summary = "Print a completion script for your shell",
      .details = "The script asks `rejoin` for the candidates, so it never goes out of date.",
      .examples = {{"completion bash >> ~/.bashrc", "Install it for bash."},
                   {"completion zsh >> ~/.zshrc", "Install it for zsh."},

@@ -41,7 +41,8 @@ sim::SpaceFingerprint fingerprint_of(Schedule schedule, const sim::SpaceBounds& 
   sim::name_folders_from((fs::path(schedule.file).parent_path() / ".").string(), schedule);
   out["the hash of the scenario"] = short_hash(sim::to_yaml(schedule));
   out["the version"] = std::string(kVersion) + " " + build_commit();
-  out["the program"] = fs::path(program_words()).filename().string();  // with a planted bug
+  out["the program"] = replaced(fs::path(program_words()).filename().string(), "dev rejoin",
+                                "rejoin");  // with a planted bug
   out["the hash of the program"] = short_hash(os::read_or_empty("/proc/self/exe"));
   return out;
 }
@@ -131,7 +132,9 @@ ExitStatus execute(const EnumerateCommand& command) {
 
 Flags declare_flags() {
   const Words boundaries(sim::kBoundaryNames.begin(), sim::kBoundaryNames.end());
-  return selection_flags() +
+  Flags shared = selection_flags();
+  std::erase_if(shared, [](const Flag& flag) { return flag.name == "--nodes"; });  // Maelstrom's
+  return shared +
          Flags{{"--faults", "N",
                 "Add up to N crashes and reordered messages in total (default: 1, or the sum of "
                 "--crashes and --reorders)"},
@@ -151,9 +154,11 @@ Flags declare_flags() {
                 "repair"},
                Flag{"--boundaries", "BOUNDARY,...",
                     "Crash only at these points: " + join_words(boundaries, "or")}
-                   .with_choices(boundaries),
-               {"--exact", "", "Do not assume that nodes in the same role are interchangeable"},
-               {"--no-symmetry", "", "Run equivalent schedules too"},
+                   .with_choices(boundaries)
+                   .in(FlagGroup::advanced),
+               Flag{"--exact", "", "Do not assume that nodes in the same role are interchangeable"}
+                   .in(FlagGroup::advanced),
+               Flag{"--no-symmetry", "", "Run equivalent schedules too"}.in(FlagGroup::advanced),
                {"--count", "", "Only print the number of schedules"},
                {"--max-schedules", "N", "Reject a space with more than N schedules", "1000000"},
                {"--resume", "", "Continue where the same enumeration stopped"}} +
@@ -237,11 +242,13 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "enumerate",
      .order = 70,
+     .task = Task::search,
      .usage = "FILE",
-     .summary = "Run every schedule with a bounded number of crashes and reordered messages",
+     .summary = "Run every schedule with a few crashes and reordered messages",
      .details = "Each node is crashed at each message and each sync, and each message is overtaken "
                 "by later ones. The schedules are counted first, and the report says how many of "
                 "them were run. Failures are saved and shrunk as by `rejoin fuzz`.",
+     .guide = "guides/enumerate",
      .examples = {{"enumerate t0-t5 --count", "Count the schedules with one added fault."},
                   {"enumerate one-write --crashes 1 --reorders 1",
                    "Combine every crash during a write with every delayed message."}},

@@ -15,6 +15,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/list.hpp"
 #include "sim/app/guard.hpp"
+#include "sim/app/help/topics.hpp"
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 
@@ -88,8 +89,9 @@ const Formats<Explained> kFormats = {
 
 // False if something could not be written.
 bool report(const ExplainCommand& command, const Explanation& explanation,
-            const std::string& arguments, Outputs& outputs) {
-  reports::ExplanationOptions options{.version = std::string(kVersion), .arguments = arguments};
+            const std::string& arguments, bool is_minimal, Outputs& outputs) {
+  reports::ExplanationOptions options{
+      .version = std::string(kVersion), .arguments = arguments, .is_minimal = is_minimal};
   outputs.write(kFormats, Explained{explanation, options});
   if (!outputs.takes_standard_output()) {
     options.width = report_width();
@@ -135,11 +137,11 @@ ExitStatus execute(const ExplainCommand& command) {
            [&](const Explanation::Failure& failure, const std::string& cause) {
              if (command.json || outputs->takes_standard_output()) return;
              progress.clear();
-             print(printable(failure.name + " at " + to_seconds_text(failure.at) + ": " +
-                             failure.says) +
-                   (cause.empty() ? "" : "\nWhy: " + printable(cause) + ".") +
-                   "\nLooking for the faults that it needs. Ctrl-C prints what is known by "
-                   "then.\n\n");
+             print_wrapped(printable(failure.name + " at " + to_seconds_text(failure.at) + ": " +
+                                     failure.says) +
+                           (cause.empty() ? "" : "\nWhy: " + printable(cause) + ".") +
+                           "\nLooking for the faults that it needs. Ctrl-C prints what is known by "
+                           "then.\n\n");
              std::fflush(stdout);
            },
        .time_max = command.time_max});
@@ -149,7 +151,10 @@ ExitStatus execute(const ExplainCommand& command) {
     explanation->notes.push_back("The file has " + std::to_string(job.trials) +
                                  " trials, and this is only the first. --seed chooses another.");
   }
-  if (!report(command, *explanation, arguments, *outputs)) return ExitStatus::own_failure;
+  const sim::Tree* const found = job.scenario.tree().find("found");
+  const bool is_minimal = found != nullptr && found->find("minimal") != nullptr;
+  if (!report(command, *explanation, arguments, is_minimal, *outputs))
+    return ExitStatus::own_failure;
   if (explanation->is_unknown && explanation->failures.size() <= 1)
     return ExitStatus::not_as_expected;
   return explanation->interrupted ? ExitStatus::interrupted : ExitStatus::as_expected;
@@ -165,17 +170,18 @@ Flags declare_flags() {
   return selection_flags(
              file_argument("A scenario, or the name of an invariant, mechanism, fault or field")
                  .completed_by(complete_subject)) +
-         Flags{
-             Flag{"--failure", "INVARIANT",
-                  "The failure to explain (default: the first that the file does not expect)"}
-                 .completed_by(complete_listed("invariants")),
-             Flag{"--reseeds", "N", "Try N reseeded runs from each point; 0 skips this analysis",
-                  "100"}
-                 .with_alias("--weathers"),
-             Flag{"--without", "LABEL", "Omit this fault from the counterfactual run"}.repeatable(),
-             budget_flag(),
-             jobs_flag(),
-             format_flag()} +
+         Flags{Flag{"--failure", "INVARIANT",
+                    "The failure to explain (default: the first that the file does not expect)"}
+                   .completed_by(complete_listed("invariants")),
+               Flag{"--reseeds", "N", "Try N reseeded runs from each point; 0 skips this analysis",
+                    "100"}
+                   .with_alias("--weathers"),
+               Flag{"--without", "LABEL", "Omit this fault from the counterfactual run"}
+                   .repeatable()
+                   .in(FlagGroup::advanced),
+               budget_flag(),
+               jobs_flag(),
+               format_flag()} +
          output_flags(infos_of(kFormats)) + Flags{verbose_flag()};
 }
 
@@ -183,18 +189,19 @@ Flags declare_flags() {
 // scenario, because every fault has a scenario of the same name. Fields come last.
 Action explain_name(Args& args, const std::string& word) {
   std::error_code error;
-  if (word.find_first_of("/.:") != word.npos || std::filesystem::is_regular_file(word, error))
+  if (word.find_first_of("/:") != word.npos || std::filesystem::is_regular_file(word, error))
     return {};
-  if (!meanings_of(word).empty()) {
+  if (!meanings_of(word).empty() ||
+      (sim::builtins_named(word).empty() && !definition_of(word).empty())) {
     for (const Flag& flag : args.flags()) {
       if (flag.is_argument() || flag.name == "--verbose") continue;
       args.forbid({flag.name},
                   "applies to a scenario, but `" + word + "` is a name from `rejoin list`",
                   "drop the flag, or give the scenario with its directory, as in faults/crash");
     }
-    return printing(meanings_of(word, true));
+    return printing(definition_of(word));
   }
-  if (!sim::builtins_named(word).empty()) return {};
+  if (word.find('.') != word.npos || !sim::builtins_named(word).empty()) return {};
   Words known;
   for (const auto& [kind, about] : listed_kinds()) {
     for (const auto& [name, help] : listed_names(kind)) known.push_back(name);
@@ -202,7 +209,7 @@ Action explain_name(Args& args, const std::string& word) {
   const std::string nearest = nearest_name(word, known);
   args.fail("there is no file, scenario, invariant, mechanism, fault or field `" + word + "`",
             (nearest.empty() ? "" : "did you mean `" + nearest + "`? ") +
-                "`rejoin list` shows all names");
+                "`rejoin list --all` shows all names");
   return {};
 }
 
@@ -248,12 +255,14 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "explain",
      .order = 90,
+     .task = Task::replay,
      .usage = "FILE | NAME",
-     .summary = "Explain why a run fails, or describe a fault, invariant or other name",
+     .summary = "Explain why a run fails",
      .details = "The scenario is rerun with one change at a time. The report shows which faults "
                 "are necessary, the last point at which reseeding would have avoided the failure, "
                 "the messages and writes that led to the violation, and a counterfactual run "
                 "without the fault. This takes up to 40 runs for each of --reseeds.",
+     .guide = "guides/fuzz",
      .examples = {{"explain t0-t5", "Explain why node-3 answers NOT FOUND."},
                   {"explain t0-t5 --failure replicas-converge --reseeds 10",
                    "Explain another failure, with fewer runs."},

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <limits>
 
 #include "model/hash.hpp"
 #include "model/text/listing.hpp"
@@ -65,7 +64,7 @@ namespace {
 using Campaigns = std::vector<CampaignRecord>;
 
 std::string indented_cause(const ReportedCause& cause) {
-  reports::Page page(reports::CampaignTextOptions().width, false);
+  reports::Page page(report_width(), false);
   for (const std::string& each : reports::cause_paragraphs(cause)) page.paragraph(each, 2, 4);
   return page.take();
 }
@@ -332,13 +331,15 @@ ExitStatus execute(const FuzzCommand& command) {
     sim::FuzzResult& result = searched->result;
     if (outputs.takes_standard_output()) {
       // A report for machines may be empty when nothing failed: a person wants to hear that, too.
-      print_error(reports::campaign_verdict(result.record, {}));
+      print_error(reports::campaign_verdict(result.record, {.width = report_width()}));
     } else if (command.verbose) {
       if (!records.empty()) print("\n");
-      print(reports::campaign_text(result.record, {.colour = wants_colour()}));
+      print(reports::campaign_text(result.record,
+                                   {.colour = wants_colour(), .width = report_width()}));
     } else {
-      print(reports::campaign_summary(result.record,
-                                      {.colour = wants_colour(), .files = searches->size()}));
+      print(reports::campaign_summary(
+          result.record,
+          {.colour = wants_colour(), .width = report_width(), .files = searches->size()}));
     }
     status = std::max(status, status_of(result));
     if (searched->of_master) status = std::max(status, status_of(*searched->of_master));
@@ -370,7 +371,7 @@ ExitStatus execute(const FuzzCommand& command) {
             (record.groups.empty() ? why_inconclusive(record) : record.groups.front().says)) +
         "\n";
     if (!record.groups.empty()) line += indented_cause(record.groups.front().cause);
-    outputs.takes_standard_output() ? print_error(line) : print(line);
+    outputs.takes_standard_output() ? print_error(line) : print_wrapped(line);
   }
   outputs.write(kFormats, records);
   const char* const summary = std::getenv("GITHUB_STEP_SUMMARY");
@@ -382,43 +383,38 @@ ExitStatus execute(const FuzzCommand& command) {
 }
 
 Flags declare_flags() {
-  return selection_flags() +
-         Flags{{"--runs", "N", "Run N seeds, starting at --seed or at 1", "1000"},
-               {"--seeds", "A..B", "Run the seeds from A to B, inclusive"},
-               Flag{"--guide", "GUIDE",
-                    "random runs each seed as drawn; coverage mutates runs that reached rare "
-                    "states (default: coverage where it is known to be better)"}
-                   .with_choices({"random", "coverage"}),
-               Flag{"--keep-files", "DIR",
-                    "Copy the files that programs leave on their nodes to DIR/seed-N/NODE"}
-                   .completed_by(complete_directories),
-               Flag{"--regression", "FILE",
-                    "Also run FILE once, unchanged and with its expectations, and add it to the "
-                    "reports"}
-                   .repeatable()
-                   .completed_by(complete_files)} +
+  Flags flags = selection_flags();
+  flags.insert(flags.begin() + 1,
+               Flag{"--runs", "N", "Run N seeds, starting at --seed or at 1", "1000"}.with_alias(
+                   "--test-count"));
+  return flags +
+         in_group(
+             FlagGroup::advanced,
+             Flags{
+                 seeds_flag(),
+                 Flag{"--guide", "GUIDE",
+                      "random runs each seed as drawn; coverage mutates runs that reached rare "
+                      "states (default: coverage where it is known to be better)"}
+                     .with_choices({"random", "coverage"}),
+                 Flag{"--keep-files", "DIR",
+                      "Copy the files that programs leave on their nodes to DIR/seed-N/NODE"}
+                     .completed_by(complete_directories),
+                 Flag{"--regression", "FILE",
+                      "Also run FILE once, unchanged and with its expectations, and add it to the "
+                      "reports"}
+                     .repeatable()
+                     .completed_by(complete_files)}) +
          search_flags("Start no new seed after this much real time, such as 10m; shrinking follows",
                       "Save failures here, and first rerun those already saved (default: "
                       "results/fuzz/SCENARIO)") +
-         output_flags(infos_of(kFormats), "next to the saved failures") + Flags{verbose_flag()} +
+         Flags{verbose_flag(), format_flag()} +
+         output_flags(infos_of(kFormats), "next to the saved failures") +
          spread_flags("seeds", "1000 for each million seeds") +
-         Flags{{"--restart", "", "Run all chunks again instead of resuming"},
-               Flag{"--chunk", "FILE",
-                    "Only write the tally of the seeds to FILE, as the tasks of --on do"}
-                   .completed_by(complete_files)};
-}
-
-sim::SeedRange read_seeds(Args& args, std::optional<std::uint64_t> seed) {
-  if (!args.text("--seeds").empty()) {
-    args.forbid({"--seed", "--runs"}, "cannot be combined with --seeds");
-    return args.seed_range("--seeds");
-  }
-  const std::uint64_t runs = args.number("--runs", 1);
-  const std::uint64_t first = seed.value_or(1);
-  if (first > std::numeric_limits<std::uint64_t>::max() - (runs - 1)) {
-    args.fail(fmt::format("there are not {} seeds from {} on", runs, first));
-  }
-  return {.first = first, .last = first + (runs - 1)};
+         in_group(FlagGroup::distributed,
+                  Flags{{"--restart", "", "Run all chunks again instead of resuming"},
+                        Flag{"--chunk", "FILE",
+                             "Only write the tally of the seeds to FILE, as the tasks of --on do"}
+                            .completed_by(complete_files)});
 }
 
 std::uint64_t chunk_size_of(Args& args, std::uint64_t size, const sim::SeedRange& seeds) {
@@ -451,10 +447,10 @@ void check_chunk(Args& args, const FuzzCommand& command) {
 
 Action read_flags(Args& args) {
   FuzzCommand command{read_search(args)};
-  command.seeds = read_seeds(args, command.selection.seed);
+  command.seeds = read_seeds(args, command.selection.seed.value_or(1));
   command.selection.seed = command.seeds.first;
   command.selection.expectations = false;
-  command.outputs = read_outputs(args, infos_of(kFormats));
+  command.outputs = read_outputs_and_format(args, infos_of(kFormats));
   if (command.outputs.find("html") != nullptr && !args.has("--open") &&
       command.selection.files.size() > 1) {
     args.fail("--out: a page shows only one campaign", "fuzz one file at a time");
@@ -483,6 +479,7 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "fuzz",
      .order = 50,
+     .task = Task::search,
      .usage = "FILE...",
      .summary = "Search many seeds for failures, then save and shrink them",
      .details =
@@ -492,6 +489,7 @@ const bool kRegistered = Commands::add(
          "runs the saved failures first. UNKNOWN seeds are saved and shrunk too, and they "
          "count for -x and --max-failures. With --guide coverage, most seeds run a mutation of an "
          "earlier run, which only the saved file reproduces, not `run --seed`.",
+     .guide = "guides/fuzz",
      .examples = {{"fuzz partition-rejoin --sync none", "Run seeds 1 to 1000 without repair."},
                   {"fuzz everything --set replicate=raft",
                    "Let each seed also draw the rest of the configuration."},

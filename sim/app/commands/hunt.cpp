@@ -64,6 +64,8 @@ struct HuntCommand {
 };
 
 const Formats<CampaignRecord> kFormats = {
+    {{"json", "hunt.json", "The data of the page"},
+     [](auto& record) { return reports::campaign_page_json(record, kVersion) + "\n"; }},
     {{"html", "hunt.html", "A self-contained page"}, [](auto& record) {
        return reports::html_page("hunt", reports::campaign_page_json(record, kVersion));
      }}};
@@ -219,8 +221,7 @@ void add_hunt_table(reports::Page& page, const std::vector<HuntRow>& rows, bool 
 }
 
 std::string hunt_text(const HuntCommand& command, const std::vector<HuntRow>& rows) {
-  constexpr std::size_t kWidth = 100;
-  reports::Page page(kWidth, wants_colour());
+  reports::Page page(report_width(), wants_colour());
   for (const bool swarms : command.swarms) add_hunt_table(page, rows, swarms, command.runs);
   page.blank();
   page.paragraph(
@@ -300,19 +301,24 @@ Flags declare_flags() {
                     "Search with swarms (each seed omits some kinds of fault), without, or both",
                     "both"}
                    .with_choices({"with", "without", "both"}),
-               jobs_flag()} +
-         output_flags(infos_of(kFormats), "to hunt.html");
+               seeds_flag(),
+               jobs_flag(),
+               format_flag()} +
+         output_flags(infos_of(kFormats), "to hunt.html or hunt.json");
 }
 
 Action read_flags(Args& args) {
-  HuntCommand command{.runs = args.number("--runs", 1, 1'000'000'000),
+  const sim::SeedRange seeds = read_seeds(args, 1, 1'000'000'000);
+  HuntCommand command{.runs = seeds.count(),
                       .seed_ranges = args.number<std::uint32_t>("--seed-ranges", 1, 1'000),
                       .jobs = read_jobs(args),
-                      .outputs = read_outputs(args, infos_of(kFormats)),
+                      .outputs = read_outputs_and_format(args, infos_of(kFormats)),
                       .words = args.words()};
-  command.first_seed = args.number(
-      "--seed", 1,
-      std::numeric_limits<std::uint64_t>::max() - command.runs * command.seed_ranges + 1);
+  const std::uint64_t first_max =
+      std::numeric_limits<std::uint64_t>::max() - command.runs * command.seed_ranges + 1;
+  command.first_seed = args.has("--seeds") ? seeds.first : args.number("--seed", 1, first_max);
+  if (command.first_seed > first_max)
+    args.fail("--seeds leaves no room for the other ranges", "start lower, or add --seed-ranges 1");
   for (const std::string& bug :
        args.has("--bug") ? args.all("--bug") : find_flag(args.flags(), "--bug")->choices) {
     command.bugs.push_back(&mutants()[args.choice("--bug", bug)]);
@@ -325,7 +331,7 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "hunt",
      .order = 100,
-     .summary = "Measure how many seeds the search needs to find each planted bug",
+     .summary = "Measure how quickly the search finds planted bugs",
      .details =
          "This is mutation testing: known bugs are planted in the protocols, one at a time, and "
          "the search runs until the invariant that should catch the bug is violated. `rejoin list "

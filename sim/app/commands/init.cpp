@@ -9,6 +9,7 @@
 #include "model/text/listing.hpp"
 #include "model/text/strings.hpp"
 #include "reports/terminal/page.hpp"
+#include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
@@ -17,6 +18,7 @@
 #include "sim/app/scaffold/init_system.hpp"
 #include "sim/app/scaffold/new_files.hpp"
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/schema/schema.hpp"
 
 namespace rejoin::app {
 
@@ -25,7 +27,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kJsonManual =
-    "Its events and actions are described in rejoin's `sim/manual/reference/handler.md`.";
+    "`rejoin help reference/handler` describes its events and actions.";
 
 using Files = StarterFiles;
 
@@ -53,6 +55,7 @@ Files files_of(const Language& language) {
       out[name] = folder == own ? std::string(file.text) : filled(file.text, language);
     }
   }
+  out["schema.json"] = sim::json_schema(vocabulary());
   return out;
 }
 
@@ -201,13 +204,14 @@ ExitStatus write_files(const Files& files, const std::string& directory,
   return ExitStatus::as_expected;
 }
 
-Action read_system_flag(Args& args) {
-  const std::string name = args.text("--system");
+Action read_example_flag(Args& args) {
+  const std::string name = args.text("--example");
   const std::vector<std::string> known = example_system_names();
   args.forbid({"--lang", "--program", "--strategy"},
-              "cannot be combined with --system, which copies an example");
+              "cannot be combined with --example, which copies an example");
   if (std::ranges::count(known, name) == 0) {
-    args.fail("--system: there is no example `" + name + "`", hint_of(name, known, "systems"));
+    args.fail(args.first_given({"--example"}) + ": there is no example `" + name + "`",
+              hint_of(name, known, "examples"));
   }
   return [name, directory = args.text("DIR").empty() ? name : args.text("DIR")] {
     return write_files(example_system_files(name), directory,
@@ -233,15 +237,21 @@ Flags declare_flags() {
                "With --program: a value of the scenario, such as cluster.nodes=5 or a request that "
                "cannot be detected"}
               .repeatable(),
-          Flag{"--system", "NAME",
-               "Copy an example cluster into DIR (default: NAME), and say what it needs: " +
+          Flag{"--example", "NAME",
+               "Copy an example into DIR (default: NAME), and say what it needs: " +
                    join_words(example_system_names(), "or")}
+              .with_alias("--system")
               .with_choices(example_system_names())};
 }
 
 Action read_flags(Args& args) {
+  // The suggested commands are for another directory, from which `./dev rejoin` is not found.
+  if (program_words().ends_with("dev rejoin") && program_words().starts_with('.')) {
+    const std::string script = program_words().substr(0, program_words().rfind(' '));
+    set_program_words(shell_word(fs::absolute(script).lexically_normal()) + " rejoin");
+  }
   if (!args.has("--program")) args.forbid({"--consistency", "--set"}, "needs --program");
-  if (args.has("--system")) return read_system_flag(args);
+  if (args.has("--example")) return read_example_flag(args);
   const std::string name = args.text("--lang");
   const Language* const language = find_language(name);
   if (language == nullptr) {
@@ -279,8 +289,9 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "init",
      .order = 120,
+     .task = Task::own_system,
      .usage = "DIR",
-     .summary = "Create a small replicated store to start from, or a scenario for your server",
+     .summary = "Create a small store, or a scenario for your server",
      .details = "The directory gets a store with a deliberate bug, a scenario that runs it on "
                 "three nodes, and a CI workflow that searches it for failures. Replace the store "
                 "with your own system. With --program, only a scenario is written: `rejoin` runs "
@@ -288,6 +299,7 @@ const bool kRegistered = Commands::add(
                 "its requests, its readiness check and its time to start. It tries each request "
                 "that --set gives, and names those that are missing. Existing files are never "
                 "overwritten.",
+     .guide = "guides/own-code",
      .examples = {{"init my-store", "Create a store in Python."},
                   {"init --lang rust my-store",
                    "Create it in Rust; `fuzz scenario.yaml` finds its bug."},
@@ -297,7 +309,7 @@ const bool kRegistered = Commands::add(
                    "cluster.nodes=5 --set cluster.replication=3",
                    "Do that for a sharded store."},
                   {"init --strategy my-sync", "Create a sync strategy, and a comparison for it."},
-                  {"init --system redis-cluster", "Start from the example of Redis Cluster."}},
+                  {"init --example redis-cluster", "Start from the example of Redis Cluster."}},
      .exits = {{ExitStatus::as_expected, "The files were written."},
                {ExitStatus::not_as_expected,
                 "The scenario was written, but a request of --set failed."},

@@ -1,341 +1,28 @@
-// `rejoin list`: what is registered, with what a file needs to know to use it.
+// `rejoin list`: the names that a scenario can use. list_kinds.cpp describes them.
 #include "sim/app/commands/list.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
-#include <array>
-#include <set>
 
-#include "model/check.hpp"
-#include "model/distribution.hpp"
-#include "model/mutant.hpp"
-#include "model/records/metrics.hpp"
-#include "model/system.hpp"
 #include "model/text/listing.hpp"
-#include "model/text/strings.hpp"
-#include "protocols/membership/detector.hpp"
-#include "protocols/partitioning/placement.hpp"
-#include "protocols/replication/replication.hpp"
-#include "protocols/sync/preset.hpp"
-#include "protocols/sync/promises.hpp"
-#include "protocols/versions/conflict.hpp"
-#include "reports/terminal/page.hpp"
-#include "sim/app/cli/args.hpp"
-#include "sim/app/cli/load.hpp"
-#include "sim/faults/fault.hpp"
-#include "sim/history/workload.hpp"
-#include "sim/invariants/invariant.hpp"
-#include "sim/scenario/format/aliases.hpp"
-#include "sim/scenario/format/fields.hpp"
-#include "sim/scenario/format/read.hpp"
-#include "sim/scenario/format/selectors.hpp"
+#include "reports/json.hpp"
+#include "sim/app/cli/shared_flags.hpp"
+#include "sim/app/cli/terminal.hpp"
 
-namespace rejoin::app {
-
+namespace rejoin::app::list_command {
 namespace {
 
+using reports::Json;
 using reports::Paint;
 
-constexpr std::array kSchemes = {VersionScheme::none, VersionScheme::timestamp, VersionScheme::hlc,
-                                 VersionScheme::version_vector, VersionScheme::dvv};
-
-template <class Spec>
-ListEntry entry_of(const Spec& spec) {
-  ListEntry entry{.name = std::string(spec.name), .help = std::string(spec.help)};
-  if constexpr (requires { spec.details; }) entry.details = spec.details;
-  if constexpr (requires { spec.params; }) entry.params = spec.params;
-  if constexpr (requires { spec.example; }) entry.example = spec.example;
-  if constexpr (requires { spec.blind_spot; }) entry.blind_spot = spec.blind_spot;
-  return entry;
-}
-
-// The entries of a registry. `describe(spec, entry)` adds the notes of each.
-template <class Specs, class Describe>
-std::vector<ListEntry> entries_of(const Specs& specs, Describe describe) {
-  std::vector<ListEntry> out;
-  for (const auto& spec : specs) describe(spec, out.emplace_back(entry_of(spec)));
-  return out;
-}
-template <auto All>
-std::vector<ListEntry> plain_entries() {
-  return entries_of(All(), [](const auto& /*spec*/, ListEntry& /*entry*/) {});
-}
-
-// With which versions it is refused, all else being at its defaults, and with which company.
-void put_refusals(const MechanismSpec& spec, ListEntry& entry) {
-  if (spec.exclusive) entry.notes.emplace_back("rejected", "together with any other mechanism");
-  const bool has_defaults = default_params(spec.params).all().size() == spec.params.size();
-  if (spec.refuses == nullptr || !has_defaults) return;
-  std::vector<std::pair<std::string, std::string>> refused;  // versions by reason
-  for (const VersionScheme scheme : kSchemes) {
-    NodeOptions options;
-    options.store.versions = scheme;
-    const std::string why = spec.refuses(options, default_params(spec.params));
-    if (why.empty()) continue;
-    auto known = std::ranges::find(refused, why, [](auto& each) { return each.first; });
-    if (known == refused.end()) known = refused.emplace(known, why, "");
-    append_item(known->second, to_name(scheme));
-  }
-  for (const auto& [why, schemes] : refused) {
-    entry.notes.emplace_back("rejected", "with versions " + schemes + ": " + why);
-  }
-}
-
-std::vector<ListEntry> mechanisms() {
-  return entries_of(Mechanisms::all(), [](const MechanismSpec& spec, ListEntry& entry) {
-    entry.notes.emplace_back("guarantees", spec.promises.empty() ? "nothing" : join(spec.promises));
-    for (const auto& [promises, conditions] : conditions_text(spec)) {
-      entry.notes.emplace_back(promises.empty() ? "if" : "if, for " + promises, conditions);
-    }
-    put_refusals(spec, entry);
-  });
-}
-
-std::vector<ListEntry> replications() {
-  return entries_of(Replications::all(), [](const ReplicationSpec& spec, ListEntry& entry) {
-    if (!spec.promises.empty()) entry.notes.emplace_back("guarantees", join(spec.promises));
-    for (const auto& [promises, conditions] : conditions_text(spec)) {
-      entry.notes.emplace_back(promises.empty() ? "if" : "if, for " + promises, conditions);
-    }
-    if (!spec.models.empty()) entry.notes.emplace_back("models", join(spec.models));
-  });
-}
-
-// Its settings, line by line: mechanisms in their order, and what else it says.
-std::vector<ListEntry> presets() {
-  static constexpr std::string_view kItem = "  - ";
-  std::vector<PresetSpec> visible(Presets::all().begin(), Presets::all().end());
-  std::erase_if(visible,
-                [](const PresetSpec& each) { return Mechanisms::find(each.name) != nullptr; });
-  return entries_of(visible, [](const PresetSpec& spec, ListEntry& entry) {
-    for (const std::string& line : split_at(spec.settings, "\n")) {
-      if (line.starts_with(kItem)) {
-        entry.notes.emplace_back("sync", line.substr(kItem.size()));
-      } else if (line.starts_with(' ') && !entry.notes.empty()) {
-        entry.notes.back().second += line.substr(line.find_first_not_of(' ') - 1);
-      } else if (const std::size_t colon = line.find(": "); colon != line.npos) {
-        entry.notes.emplace_back(line.substr(0, colon), line.substr(colon + 2));
-      }
-    }
-  });
-}
-
-// How the presets of a nemesis draw a fault, or why they do not.
-std::string nemesis_text(const NemesisSpec& nemesis) {
-  if (!nemesis.exempt.empty()) return "No preset draws it: " + std::string(nemesis.exempt) + ".";
-  std::string out = "By default, it is drawn every " + std::string(nemesis.every);
-  if (!nemesis.lasts.empty()) out += ", for " + std::string(nemesis.lasts);
-  Words values;
-  for (const NemesisSpec::Value& value : nemesis.values) {
-    values.push_back("`" + sim::written_name(value.param) + ": " + std::string(value.draw) + "`");
-  }
-  out += values.empty() ? "." : ", with " + join_words(values, "and") + ".";
-  if (!nemesis.out.empty()) out += " Its targets count toward the limit of failed nodes.";
-  if (nemesis.alone) out += " In mode bounded, no other host is down meanwhile.";
-  if (nemesis.restarts) out += " Its targets are restarted halfway.";
-  using After = NemesisSpec::After;
-  if (nemesis.after == After::restart) out += " Hosts that it stopped are started afterwards.";
-  if (nemesis.after == After::replace) {
-    out += " If it destroys data, targets that have stopped get an empty disk afterwards.";
-  }
-  if (nemesis.after == After::wipe) {
-    out +=
-        " Its targets get an empty disk afterwards. With `then: restart` they keep the damaged "
-        "disk, which is the default for an external system in mode unbounded.";
-  }
-  if (nemesis.lies) out += " Presets draw it only in mode bounded.";
-  return out;
-}
-
-// Summarizes the table in sim/run/validate/contradictions.cpp.
-std::string overlap_text(const sim::Claim& claim) {
-  switch (claim.hold) {
-    case sim::Hold::kills:
-    case sim::Hold::cycles:
-      return " It cannot take down a host that is already down, paused or in a crash loop.";
-    case sim::Hold::stills:
-      return " It cannot pause a host that is down or in a crash loop.";
-    case sim::Hold::renews:
-      return " It cannot start a host that is paused, in a crash loop, or down for a set time.";
-    case sim::Hold::sets:
-      return " It cannot overlap another fault that sets the " + std::string(claim.thing) +
-             " on the same host.";
-    case sim::Hold::doubles:
-      break;
-  }
-  return "";
-}
-
-std::string fault_details(const sim::FaultSpec& spec) {
-  std::string out;
-  if (!spec.params.empty()) {
-    out = "The short form `" + std::string(spec.name) + ": VALUE` sets `" +
-          sim::written_name(spec.params.front().name) + "`. ";
-    const auto is_required = [](const ParamSpec& param) { return param.fallback.empty(); };
-    if (std::any_of(spec.params.begin() + 1, spec.params.end(), is_required)) {
-      out = "It has no short form, so give its parameters by name. ";
-    }
-  }
-  out += !spec.ends ? "It accepts neither `for` nor `end`."
-         : spec.stays
-             ? "It lasts until `for` expires or a step `end`s it, and otherwise forever."
-             : "It lasts until `for` expires, a step `end`s it, or the recovery phase begins.";
-  for (const sim::Claim& claim : spec.claims) out += overlap_text(claim);
-  if (spec.destroys) out += " It can destroy data on disks.";
-  if (spec.needs_disk) out += " Its targets must be nodes, because clients have no disks.";
-  out += " The report counts the " + reports::plural_of(spec.touches) + " that it affects";
-  if (!spec.does.empty())
-    out += ", and shows its effect as \"" + reports::plural_of(spec.does) + "\"";
-  return out + ".";
-}
-
-std::vector<ListEntry> faults() {
-  return entries_of(sim::Faults::all(), [](const sim::FaultSpec& spec, ListEntry& entry) {
-    entry.details = fault_details(spec);
-    entry.notes.emplace_back("class", sim::to_name(spec.kind));
-    entry.notes.emplace_back("nemesis", nemesis_text(spec.nemesis));
-  });
-}
-
-std::vector<ListEntry> top_level_fields() {
-  std::vector<ListEntry> out = entries_of(sim::sections_within(""), [](auto&, auto&) {});
-  for (const auto& key : sim::ScheduleReader::kFile) out.push_back(entry_of(key));
-  for (const sim::Field& field : sim::fields()) {
-    if (!field.section.empty()) continue;
-    out.push_back({.name = sim::standard_name("", field.key),
-                   .help = std::string(field.help),
-                   .example = std::string(field.example)});
-  }
-  std::ranges::stable_sort(out, {}, &ListEntry::name);
-  return out;
-}
-
-std::vector<ListEntry> distributions() {
-  return entries_of(Distributions::all(), [](const DistributionSpec& spec, ListEntry& entry) {
-    if (spec.has_parts) entry.notes.emplace_back("takes", "a list of { weight, latency }");
-    if (spec.has_buckets) entry.notes.emplace_back("takes", "a list of { range, weight }");
-  });
-}
-
-std::vector<ListEntry> selectors() {
-  std::vector<ListEntry> out;
-  for (const sim::SelectorForm& form : sim::selector_forms()) {
-    out.push_back({.name = std::string(form.text), .help = std::string(form.help)});
-  }
-  return out;
-}
-
-std::vector<ListEntry> invariants() {
-  return entries_of(sim::Invariants::all(), [](const sim::InvariantSpec& spec, ListEntry& entry) {
-    entry.notes.emplace_back(
-        "checked", spec.liveness ? "when the run has settled" : "whether or not the run settles");
-    const std::string standard = sim::standard_name("check", spec.name);
-    if (standard != spec.name) entry.notes.emplace_back("standard name", standard);
-  });
-}
-
-std::vector<ListEntry> workloads() {
-  std::vector<ListEntry> out;
-  for (const sim::history::Workload& each : sim::history::Workloads::all()) {
-    ListEntry& entry =
-        out.emplace_back(ListEntry{.name = std::string(each.name), .help = std::string(each.help)});
-    entry.details = each.details;
-    entry.params = each.params();
-    entry.notes.emplace_back("invariant", each.invariant);
-    for (const sim::history::Function& function : each.functions) {
-      entry.notes.emplace_back(function.name, function.help);
-    }
-  }
-  return out;
-}
-
-std::vector<ListEntry> systems() {
-  return entries_of(Systems::all(), [](const SystemSpec& spec, ListEntry& entry) {
-    std::string operations = "read, write";
-    for (const OperationKind kind : spec.operations) append_item(operations, to_name(kind));
-    entry.notes.emplace_back("clients", operations);
-    if (spec.takes_settings) entry.notes.emplace_back("settings", "any, by name, for its code");
-  });
-}
-
-std::vector<ListEntry> conflicts() {
-  return entries_of(Conflicts::all(), [](const ConflictSpec& spec, ListEntry& entry) {
-    std::string schemes;
-    for (const VersionScheme scheme : kSchemes) {
-      if (fits(spec, scheme)) append_item(schemes, to_name(scheme));
-    }
-    entry.notes.emplace_back("versions", schemes);
-    std::string operations;
-    for (const OperationKind kind : spec.operations) append_item(operations, to_name(kind));
-    if (!operations.empty()) entry.notes.emplace_back("clients", operations + ", read");
-  });
-}
-
-std::vector<ListEntry> planted_bugs() {
-  std::vector<ListEntry> out;
-  for (const MutantSpec& spec : mutants()) {
-    out.push_back({.name = std::string(spec.name), .help = std::string(spec.bug)});
-    out.back().notes.emplace_back("caught by", spec.invariant);
-  }
-  return out;
-}
-
-void put_params(reports::Page& page, const std::vector<ParamSpec>& params) {
-  if (params.empty()) return;
-  reports::Table table;
-  table.columns = {{"  parameter"}, {"type"}, {"default"}, {"meaning"}};
-  for (const ParamSpec& param : params) {
-    table.rows.push_back({{sim::written_name(param.name)},
-                          {param_type_text(param)},
-                          {param.fallback.empty() ? "(required)" : std::string(param.fallback)},
-                          {std::string(param.help)}});
-  }
-  page.table(table);
-}
-
-void put_entry(reports::Page& page, const ListEntry& entry) {
-  page.paragraph(entry.name + (entry.help.empty() ? "" : ": " + entry.help), 0, 2, Paint::strong);
-  if (!entry.details.empty()) page.paragraph(entry.details, 2);
-  if (!entry.blind_spot.empty()) page.paragraph("It does not see " + entry.blind_spot + ".", 2);
-  if (!entry.example.empty()) {
-    page.paragraph("example:", 2);
-    for (const std::string& line : split_at(entry.example, "\n")) page.verbatim(line, 4);
-  }
-  for (const auto& [what, text] : entry.notes) page.paragraph(what + ": " + text, 2, 4);
-  put_params(page, entry.params);
-}
-
-// Who promises what. The columns are numbers: names of invariants would not stand side by side.
-void put_promises(reports::Page& page) {
-  std::set<std::string_view> promised;
-  for (const MechanismSpec& spec : Mechanisms::all()) {
-    promised.insert(spec.promises.begin(), spec.promises.end());
-  }
-  page.blank();
-  reports::Table legend{.columns = {{""}, {""}}, .rows = {}};
-  reports::Table matrix{.columns = {{"guarantees"}}, .rows = {}};
-  for (const std::string_view name : promised) {
-    const std::string number = std::to_string(matrix.columns.size());
-    const sim::InvariantSpec* const invariant = sim::Invariants::find(name);
-    CHECK_THAT(invariant != nullptr);
-    legend.rows.push_back({{number}, {std::string(name) + ": " + std::string(invariant->help)}});
-    matrix.columns.push_back({number});
-  }
-  for (const MechanismSpec& spec : Mechanisms::all()) {
-    std::vector<reports::Cell> row = {{std::string(spec.name), Paint::strong}};
-    for (const std::string_view name : promised) {
-      const bool mark = std::ranges::count(spec.promises, name) != 0;
-      row.push_back({mark ? "x" : "-", mark ? Paint::good : Paint::dim});
-    }
-    matrix.rows.push_back(std::move(row));
-  }
-  page.table(matrix);
-  page.blank();
-  page.table(legend);
-  page.blank();
-  page.paragraph(
-      "A guarantee holds only under the conditions listed with its mechanism (`if`). A run is "
-      "checked for the guarantees whose conditions it meets.");
-}
+struct ListCommand {
+  const ListKind* kind = nullptr;  // null: all kinds
+  std::string name{};
+  bool is_verbose = false;
+  bool is_brief = false;  // only the core and the user's own
+  bool json = false;
+};
 
 void put_whole(reports::Page& page, const ListKind& kind) {
   page.section(kind.name);
@@ -347,152 +34,143 @@ void put_whole(reports::Page& page, const ListKind& kind) {
   }
 }
 
-bool is_called(const ListEntry& entry, std::string_view name) {
-  return normal_name(entry.name) == normal_name(name) ||
-         normal_name(entry.name) == normal_name(std::string(name) + "_ns") ||
-         entry.name == sim::standard_name("", name) ||
-         normal_name(sim::standard_name("check", entry.name)) == normal_name(name);
-}
-
-// One of a kind.
-ExitStatus list_one(reports::Page& page, const ListKind& kind, const std::string& name) {
-  const std::vector<ListEntry> entries = kind.entries();
-  for (const ListEntry& entry : entries) {
-    if (!is_called(entry, name)) continue;
-    put_entry(page, entry);
-    print(page.take());
-    return ExitStatus::as_expected;
-  }
-  return fail_with(error_text("`rejoin list " + kind.name + "` has no `" + name + "`",
-                              hint_of(name, names_of(entries), kind.name)));
-}
-
-// Each line begins as the whole entry does. The terminal may wrap it, but grep finds all of it.
-std::string one_line_each(const ListKind& kind) {
-  std::string out;
-  for (const ListEntry& entry : kind.entries()) out += entry.name + ": " + entry.help + "\n";
-  return out + "\nFor details, run `rejoin list " + kind.name + " NAME`, or add -v.\n";
+void put_rows(reports::Page& page, const std::vector<ListEntry>& entries) {
+  reports::Table table{.columns = {{""}, {""}}, .rows = {}};
+  for (const ListEntry& entry : entries)
+    table.rows.push_back({{entry.name, Paint::strong}, {entry.help}});
+  page.table(table);
 }
 
 void put_names(reports::Page& page, const ListKind& kind) {
   page.section(kind.name);
   page.paragraph(kind.about, 2, 2, Paint::dim);
-  if (kind.entries == nullptr) return kind.overview(page);
-  reports::Table table;
-  table.columns = {{""}, {""}};
-  for (const ListEntry& entry : kind.entries()) {
-    table.rows.push_back({{entry.name, Paint::strong}, {entry.help}});
-  }
-  page.table(table);
+  kind.entries == nullptr ? kind.overview(page) : put_rows(page, kind.entries());
 }
 
-}  // namespace
-
-const std::vector<ListKind>& list_kinds() {
-  static const std::vector<ListKind> all = {
-      {"mechanisms", "How a node repairs the data that it missed (`sync:` in a file, or --sync).",
-       &mechanisms, &put_promises},
-      {"presets",
-       "The mechanisms of a well-known system under one name. Use a preset like a mechanism.",
-       &presets},
-      {"faults", "Failures of machines, disks, clocks and the network that a step can inject.",
-       &faults},
-      {"invariants", "Properties that a run is checked for (`check:` and `expect: { violates: }`).",
-       &invariants},
-      {"workloads",
-       "Models that generate and check operations (`workload: { model: }`, `rejoin check "
-       "--model`).",
-       &workloads},
-      {"systems", "Systems that can run instead of the built-in node (`cluster: { system: }`).",
-       &systems},
-      {"distributions",
-       "Distributions of delays (`latency:`). Each also accepts `floor` and `cap`.",
-       &distributions},
-      {"selectors", "Ways to name the hosts that a fault targets.", &selectors},
-      {"placements", "Algorithms that assign partitions to nodes (`cluster: { placement: }`).",
-       &plain_entries<&Placements::all>},
-      {"detectors", "Failure detectors (`membership: { detector: }`).",
-       &plain_entries<&Detectors::all>},
-      {"replication", "Strategies that keep the replicas of a partition alike (`replicate:`).",
-       &replications},
-      {"conflicts", "Ways to resolve concurrent writes (`conflict:`).", &conflicts},
-      {"mutants", "Bugs that rejoin-hunt can plant in the protocols.", &planted_bugs},
-      {"metrics", "Measurements of a run (`expect: { metrics: }`).", &plain_entries<&metric_specs>},
-      {"fields", "The top-level fields of a scenario file.", &top_level_fields},
-      {"scenarios", "Built-in scenarios: `rejoin run t0-t5` works in any directory.", nullptr,
-       &put_scenario_folders, &list_scenarios, &scenario_names},
-  };
-  return all;
-}
-
-std::string param_type_text(const ParamSpec& param) {
-  std::string out = param.type == ParamType::choice ? "one of " + join(param.choices)
-                                                    : std::string(to_name(param.type));
-  if (!param.unit.empty()) out += ", in " + std::string(param.unit);
-  return out;
-}
-
-Names listed_kinds() {
-  Names out;
-  for (const ListKind& kind : list_kinds()) out.emplace_back(kind.name, kind.about);
-  return out;
-}
-
-Names listed_names(std::string_view name) {
-  Names out;
+void put_core(reports::Page& page) {
+  Words others;
   for (const ListKind& kind : list_kinds()) {
-    if (kind.name != name && kind.name != std::string(name) + "s") continue;
-    if (kind.names != nullptr) return kind.names();
-    for (ListEntry& entry : kind.entries()) {
-      out.emplace_back(std::move(entry.name), std::move(entry.help));
+    std::vector<ListEntry> entries;
+    if (kind.entries != nullptr) entries = kind.entries();
+    const std::size_t count = entries.size();
+    std::erase_if(entries, [](const ListEntry& each) { return each.rank == Rank::advanced; });
+    if (entries.empty()) {
+      others.push_back(kind.name);
+      continue;
     }
+    page.section(kind.name + " (" + std::to_string(entries.size()) + " of " +
+                 std::to_string(count) + ")");
+    page.paragraph(kind.about, 2, 2, Paint::dim);
+    page.paragraph(join(names_of(entries)), 2);
   }
-  return out;
+  page.blank();
+  page.paragraph("Other kinds: " + join(others) + ".");
+  page.paragraph(
+      "`rejoin list KIND` describes all names of a kind, `rejoin help NAME` shows one in detail, "
+      "and `rejoin list --all` shows everything.");
 }
 
-std::string meanings_of(std::string_view name, bool with_hidden_field) {
-  constexpr std::size_t kWidth = 100;
-  reports::Page page(kWidth, wants_colour());
-  for (const ListKind& kind : list_kinds()) {
-    if (kind.entries == nullptr) continue;
-    if (kind.name == "fields" && !with_hidden_field && !sim::builtins_named(name).empty()) continue;
-    for (const ListEntry& entry : kind.entries()) {
-      if (!is_called(entry, name)) continue;
-      page.section("Listed under " + kind.name);
-      page.paragraph(kind.about, 2, 2, Paint::dim);
-      page.blank();
-      put_entry(page, entry);
-    }
+// In a pipe, each name has one line, so that grep finds all of it.
+std::string one_line_each(const ListKind& kind) {
+  const std::string more = "For details, run `rejoin list " + kind.name + " NAME`, or add -v.";
+  if (::isatty(STDOUT_FILENO) != 1) {
+    std::string out;
+    for (const ListEntry& entry : kind.entries()) out += entry.name + ": " + entry.help + "\n";
+    return out + "\n" + more + "\n";
   }
+  std::vector<ListEntry> first = kind.entries();
+  const auto split = std::ranges::find(first, Rank::advanced, &ListEntry::rank);
+  const std::vector<ListEntry> rest(split, first.end());
+  first.erase(split, first.end());
+  reports::Page page(report_width(), wants_colour());
+  page.paragraph(kind.about);
+  page.blank();
+  put_rows(page, first);
+  if (!first.empty() && !rest.empty()) page.section("Less common");
+  put_rows(page, rest);
+  page.blank();
+  page.paragraph(more);
   return page.take();
 }
 
-namespace list_command {
-namespace {
+Json json_of(const ListKind& kind, const ListEntry& entry) {
+  const auto parameter = [](const ParamSpec& param) {
+    return Json{{"name", replaced(std::string(param.name), "_", "-")},
+                {"type", param_type_text(param)},
+                {"default", param.fallback.empty() ? Json() : Json(std::string(param.fallback))},
+                {"help", std::string(param.help)}};
+  };
+  const auto note = [](const auto& each) {
+    return Json{{"what", each.first}, {"text", each.second}};
+  };
+  return {{"kind", kind.name},
+          {"name", entry.name},
+          {"core", entry.rank == Rank::core},
+          {"help", entry.help},
+          {"details", entry.details},
+          {"example", entry.example},
+          {"blind_spot", entry.blind_spot},
+          {"notes", reports::array_of(entry.notes, note)},
+          {"parameters", reports::array_of(entry.params, parameter)}};
+}
 
-ExitStatus list(const std::string& wanted, const std::string& name, bool is_verbose) {
-  constexpr std::size_t kWidth = 100;
-  reports::Page page(kWidth, wants_colour());
+std::vector<ListEntry> entries_of(const ListKind& kind) {
+  if (kind.entries != nullptr) return kind.entries();
+  const Names core = core_scenario_names();
+  std::vector<ListEntry> out;
+  for (const auto& each : kind.names()) {
+    const bool is_core = std::ranges::count(core, each) != 0;
+    out.push_back(
+        {.name = each.first, .help = each.second, .rank = is_core ? Rank::core : Rank::advanced});
+  }
+  std::ranges::stable_sort(out, {}, &ListEntry::rank);
+  return out;
+}
+
+ExitStatus no_such_name(const ListKind& kind, const std::string& name) {
+  const Words known = names_of(entries_of(kind));
+  return fail_with(error_text("`rejoin list " + kind.name + "` has no `" + name + "`",
+                              hint_of(name, known, kind.name)));
+}
+
+ExitStatus list_json(const ListCommand& command) {
+  Json out = Json::array();
   for (const ListKind& kind : list_kinds()) {
-    if (wanted.empty()) {
-      is_verbose&& kind.entries != nullptr ? put_whole(page, kind) : put_names(page, kind);
-    } else if (kind.name == wanted || kind.name == wanted + "s") {
-      if (kind.show != nullptr && is_verbose)
-        return fail_with(
-            error_text("-v adds nothing to " + kind.name, "name one to see all of it"));
-      if (kind.show != nullptr) return kind.show(name);
-      if (!name.empty()) return list_one(page, kind, name);
-      if (is_verbose) put_whole(page, kind);
-      print(is_verbose ? page.take() : one_line_each(kind));
-      return ExitStatus::as_expected;
+    if (command.kind != nullptr && command.kind != &kind) continue;
+    for (const ListEntry& entry : entries_of(kind)) {
+      if (command.name.empty() || is_called(entry, command.name))
+        out.push_back(json_of(kind, entry));
     }
   }
-  if (!wanted.empty()) {
-    return fail_with(error_text("`rejoin list` has no kind `" + wanted + "`",
-                                hint_of(wanted, names_of(list_kinds()), "kinds")));
+  if (out.empty() && !command.name.empty()) return no_such_name(*command.kind, command.name);
+  print(reports::dumped(out, 2) + "\n");
+  return ExitStatus::as_expected;
+}
+
+ExitStatus list(const ListCommand& command) {
+  if (command.json) return list_json(command);
+  const ListKind* const kind = command.kind;
+  reports::Page page(report_width(), wants_colour());
+  if (kind == nullptr && command.is_brief) {
+    put_core(page);
+  } else if (kind == nullptr) {
+    for (const ListKind& each : list_kinds())
+      (command.is_verbose && each.entries != nullptr ? put_whole : put_names)(page, each);
+    page.blank();
+    page.paragraph("`rejoin list KIND NAME` shows examples, parameters, defaults and guarantees.");
+  } else if (kind->show != nullptr) {
+    return kind->show(command.name, command.is_brief);
+  } else if (!command.name.empty()) {
+    const std::vector<ListEntry> entries = kind->entries();
+    const auto found = std::ranges::find_if(
+        entries, [&](const ListEntry& each) { return is_called(each, command.name); });
+    if (found == entries.end()) return no_such_name(*kind, command.name);
+    put_entry(page, *found);
+  } else if (command.is_verbose) {
+    put_whole(page, *kind);
+  } else {
+    print(one_line_each(*kind));
   }
-  page.blank();
-  page.paragraph("`rejoin list KIND NAME` shows examples, parameters, defaults and guarantees.");
   print(page.take());
   return ExitStatus::as_expected;
 }
@@ -502,25 +180,44 @@ Flags declare_flags() {
               [](auto& line) { line.add(listed_kinds()); }),
           Flag{"NAME", "", "Show only this one"}.completed_by(
               [](auto& line) { line.add(listed_names(line.arguments.front())); }),
-          Flag{"--verbose", "", "Show the details of every name"}.with_short("-v")};
+          Flag{"--all", "", "On a terminal, also show the names and scenarios outside the core"}
+              .with_short("-a"),
+          Flag{"--verbose", "", "Show the details of every name"}.with_short("-v"),
+          format_flag().in(FlagGroup::common)};
 }
 
 Action read_flags(Args& args) {
-  return std::bind_front(list, args.text("KIND"), args.text("NAME"), args.has("--verbose"));
+  ListCommand command{
+      .name = args.text("NAME"),
+      .is_verbose = args.has("--verbose"),
+      .is_brief = args.first_given({"--all", "--verbose"}).empty() && ::isatty(STDOUT_FILENO) == 1,
+      .json = args.choice("--format") == "json"};
+  const std::string wanted = args.text("KIND");
+  for (const ListKind& kind : list_kinds()) {
+    if (kind.name == wanted || kind.name == wanted + "s") command.kind = &kind;
+  }
+  if (command.kind == nullptr && !(wanted.empty() && command.name.empty())) {
+    args.fail("`rejoin list` has no kind `" + wanted + "`",
+              hint_of(wanted, names_of(list_kinds()), "kinds"));
+  } else if (command.kind != nullptr && command.kind->show != nullptr && command.is_verbose) {
+    args.fail("-v adds nothing to " + command.kind->name, "name one to see all of it");
+  }
+  return [command] { return list(command); };
 }
 
 const bool kRegistered = Commands::add(
     {.name = "list",
      .order = 30,
+     .task = Task::look_up,
      .usage = "[KIND [NAME]]",
-     .summary = "List the mechanisms, faults, invariants and other names that a scenario can use",
-     .details =
-         "With a name or -v, the list also shows examples, parameters, defaults and guarantees.",
+     .summary = "List faults, invariants, scenarios and other names",
+     .details = "On a terminal, `list` and `list scenarios` show only the core and your own "
+                "plugins and files. With a name or -v, the list also shows examples, parameters, "
+                "defaults and guarantees.",
      .examples = {{"list mechanisms -v", "Show the repair mechanisms and their guarantees."},
                   {"list scenarios t0-t5 > mine.yaml", "Copy a built-in scenario to edit it."}},
      .flags = declare_flags,
      .read = read_flags});
 
 }  // namespace
-}  // namespace list_command
-}  // namespace rejoin::app
+}  // namespace rejoin::app::list_command

@@ -1,7 +1,7 @@
 // `rejoin man`: manual pages.
 #include "sim/app/cli/args.hpp"
 #include "sim/app/cli/completion.hpp"
-#include "sim/app/cli/help.hpp"
+#include "sim/app/help/help.hpp"
 
 namespace rejoin::app::man_command {
 namespace {
@@ -24,7 +24,7 @@ const bool kRegistered = Commands::add(
     {.name = "man",
      .order = 160,
      .usage = "[COMMAND]",
-     .summary = "Print the manual page of the program or of one command",
+     .summary = "Print the man page of the program or of one command",
      .details = "`man` can display the page from a pipe, or from a directory of manual pages.",
      .examples = {{"man run | man -l -", "Read the page of `run`."},
                   {"man run > ~/.local/share/man/man1/rejoin-run.1",

@@ -130,11 +130,13 @@ Action read_flags(Args& args) {
 const bool kRegistered = Commands::add(
     {.name = "play",
      .order = 140,
+     .task = Task::replay,
      .usage = "[FILE]",
-     .summary = "Open a scenario in a page that reruns it as you change it",
+     .summary = "Open a scenario in a page that reruns it as you edit",
      .details =
          "The page is a single file that contains the simulator and needs no network. It has "
          "sliders for the times in the scenario, compares strategies, and searches seeds.",
+     .guide = "guides/playground",
      .examples = {{"play", "Choose when node 3 crashes and rejoins."},
                   {"play partition-rejoin --sync none --save play.html", "Save a page to share."}},
      .paths = {kResultsPath},

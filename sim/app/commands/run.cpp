@@ -13,9 +13,11 @@
 #include "reports/terminal/page.hpp"
 #include "reports/terminal/screen.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/cli/maelstrom_flags.hpp"
 #include "sim/app/cli/run_progress.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/play.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/cores.hpp"
@@ -59,6 +61,7 @@ struct RunCommand {
   bool verbose = false;
   std::optional<std::string> keep_files{};  // the directory
   Words cores{};                            // NODE@TIME
+  std::optional<TracePrinter::Log> log{};
 };
 
 struct Outcome {
@@ -248,7 +251,7 @@ std::size_t rows_for_summary(const RunCommand& command, const std::vector<Job>& 
   if (jobs.size() > 1) taken += 2;
   if (command.bisect) taken += 1 + jobs.size();
   for (const std::string& note : notes) {
-    taken += reports::rows_on_screen("note: " + note, reports::TextOptions().width);
+    taken += reports::rows_on_screen("note: " + note, report_width());
   }
   return reports::kScreenRows - std::min(reports::kScreenRows, taken);
 }
@@ -258,14 +261,14 @@ void print_measured(const std::vector<std::shared_ptr<const MeasuredTable>>& mea
   std::vector<const MeasuredTable*> tables;
   tables.reserve(measured.size());
   for (const auto& each : measured) tables.push_back(each.get());
-  reports::Page page(reports::TextOptions().width, wants_colour());
+  reports::Page page(report_width(), wants_colour());
   reports::put_measured(page, tables);
   print("\n" + page.take());
 }
 
 void print_verified(bool has_trials) {
-  print("Verified: a second process did the same, event for event" +
-        std::string(has_trials ? ", in every trial" : "") + ".\n");
+  print_wrapped("Verified: a second process did the same, event for event" +
+                std::string(has_trials ? ", in every trial" : "") + ".\n");
 }
 
 // The search for a cure makes reruns, so it is done once, and only for a report that shows it.
@@ -297,6 +300,7 @@ std::string plain_text(const RunCommand& command, const Job& job, Outcome& outco
   reports::TextOptions options =
       text_options(command, job, outcome, command.outputs.find("text") != nullptr);
   options.colour = false;
+  options.width = reports::TextOptions().width;
   return reports::text_report(outcome.trials, options);
 }
 
@@ -399,7 +403,7 @@ ExitStatus execute(const RunCommand& command) {
   if (command.bisect) bisected = judge_for_bisect(*jobs, command.selection);
   // What died once would take this process along, too.
   if (bisected && bisected->died) {
-    print(bisected->says);
+    print_wrapped(bisected->says);
     return bisected->status;
   }
   auto outputs = Outputs::open(command.outputs, inputs, {.jobs = *jobs});
@@ -407,7 +411,7 @@ ExitStatus execute(const RunCommand& command) {
   // With --trace the events until then are worth more than its last words.
   for (const Job& job : *jobs) {
     if (const auto crash = command.trace ? std::nullopt : crash_of(job, command)) {
-      print(*crash);
+      print_wrapped(*crash);
       return ExitStatus::not_as_expected;
     }
   }
@@ -415,7 +419,8 @@ ExitStatus execute(const RunCommand& command) {
   TracePrinter printer({.filter = *filter,
                         .from = command.trace_from,
                         .until = command.trace_until,
-                        .to_stderr = !text});
+                        .to_stderr = !text || command.log.has_value(),
+                        .log = command.log});
   ExitStatus status = ExitStatus::as_expected;
   std::vector<Finished> all;
   std::size_t passed = 0;
@@ -425,7 +430,8 @@ ExitStatus execute(const RunCommand& command) {
   reports::FileSummaries files(jobs->size(), rows);
   for (const Job& job : *jobs) {
     const auto index = static_cast<std::size_t>(&job - &jobs->front());
-    Outcome outcome = run_job(command, job, index, command.trace ? &printer : nullptr, *outputs);
+    Outcome outcome =
+        run_job(command, job, index, command.trace || command.log ? &printer : nullptr, *outputs);
     if (const auto failure = outputs->failure()) {
       return fail_with(error_text("--out: " + *failure), ExitStatus::own_failure);
     }
@@ -464,9 +470,9 @@ ExitStatus execute(const RunCommand& command) {
     print(json_of(all));
   } else if (text && jobs->size() > 1) {
     print_measured(measured);
-    print("\n" + reports::counted(jobs->size(), "file") + ": " + std::to_string(passed) +
-          " as expected, " + std::to_string(jobs->size() - passed) + " not" +
-          (is_list ? ". Add -v for the full reports.\n" : "\n"));
+    print_wrapped("\n" + reports::counted(jobs->size(), "file") + ": " + std::to_string(passed) +
+                  " as expected, " + std::to_string(jobs->size() - passed) + " not" +
+                  (is_list ? ". Add -v for the full reports.\n" : "\n"));
     if (is_list && command.verify && status <= ExitStatus::not_as_expected) print_verified(false);
   }
   outputs->write(summary_formats(), FinishedFiles(all), {.job = std::nullopt});
@@ -476,7 +482,7 @@ ExitStatus execute(const RunCommand& command) {
   }
   if (!outputs->finish()) return ExitStatus::own_failure;
   if (!bisected || status > ExitStatus::not_as_expected) return status;
-  if (text) print("\n" + bisected->says);
+  if (text) print_wrapped("\n" + bisected->says);
   return bisected->status;
 }
 
@@ -493,32 +499,38 @@ void complete_filter(Completion& line) {
 
 Flags declare_flags() {
   return selection_flags() +
-         Flags{{"--verify", "", "Repeat the run in a second process and compare every event"},
-               Flag{"--verify-with", "PROGRAM",
-                    "Verify against another build of rejoin or rejoin_digests"}
-                   .completed_by(complete_files),
-               {"--bisect", "",
-                "Exit as `git bisect run` expects: 1 if a saved failure occurs, 0 if it does not, "
-                "125 if that is unclear"},
-               Flag{"--trace", "[FILTER]",
-                    "Print every event instead of the report. A filter is a comma-separated list "
-                    "of node=, kind=, purpose=, key=, group= and plain words"}
-                   .completed_by(complete_filter),
-               {"--from", "TIME", "Start the trace at this virtual time, such as 30s"},
-               {"--until", "TIME", "End the trace at this virtual time"},
-               Flag{"--keep-files", "DIR",
-                    "Write the files of unmodified programs to DIR/NODE, as the run left them"}
-                   .completed_by(complete_files),
-               Flag{"--core", "NODE@TIME",
-                    "Write a core file of each process of that node to results/cores. TIME is a "
-                    "virtual time, or `crash`"}
-                   .repeatable(),
-               format_flag()} +
-         output_flags(all_formats()) +
-         Flags{
-             {"--live", "",
-              "Write the HTML report with the simulator in it, so that readers can change the run"},
-             verbose_flag()};
+         Flags{Flag{"--runs", "N",
+                    "Run N seeds, and summarize them (default: the file's `trials`, or 1)"}
+                   .with_alias("--test-count")} +
+         in_group(
+             FlagGroup::advanced,
+             Flags{
+                 seeds_flag(),
+                 {"--verify", "", "Repeat the run in a second process and compare every event"},
+                 Flag{"--verify-with", "PROGRAM",
+                      "Verify against another build of rejoin or rejoin_digests"}
+                     .completed_by(complete_files),
+                 {"--bisect", "",
+                  "Exit as `git bisect run` expects: 1 if a saved failure occurs, 0 if it does "
+                  "not, "
+                  "125 if that is unclear"},
+                 Flag{"--trace", "[FILTER]",
+                      "Print every event instead of the report. A filter is a comma-separated list "
+                      "of node=, kind=, purpose=, key=, group= and plain words"}
+                     .completed_by(complete_filter),
+                 {"--from", "TIME", "Start the trace at this virtual time, such as 30s"},
+                 {"--until", "TIME", "End the trace at this virtual time"},
+                 Flag{"--keep-files", "DIR",
+                      "Write the files of unmodified programs to DIR/NODE, as the run left them"}
+                     .completed_by(complete_files),
+                 Flag{"--core", "NODE@TIME",
+                      "Write a core file of each process of that node to results/cores. TIME is a "
+                      "virtual time, or `crash`"}
+                     .repeatable(),
+                 {"--live", "",
+                  "Write the HTML report with the simulator in it, so that readers can change the "
+                  "run"}}) +
+         Flags{verbose_flag(), format_flag()} + output_flags(all_formats()) + maelstrom_log_flags();
 }
 
 // Returns the filter. In `--trace FILE` the word is a scenario, which is added to `files`.
@@ -539,32 +551,36 @@ std::optional<std::string> read_trace(Args& args, Words& files) {
 Action read_flags(Args& args) {
   Words files = args.all("FILE");
   const std::optional<std::string> trace = read_trace(args, files);
-  const RunCommand command{.selection = read_selection(args, files),
-                           .bisect = args.has("--bisect"),
-                           .verify = args.has("--verify") || !args.text("--verify-with").empty(),
-                           .verify_with = args.text("--verify-with"),
-                           .trace = trace,
-                           .trace_from = args.virtual_time("--from", {}),
-                           .trace_until = args.virtual_time("--until", kForever),
-                           .json = args.choice("--format") == "json",
-                           .live = args.has("--live"),
-                           .outputs = read_outputs(args, all_formats(), args.has("--live")),
-                           .verbose = args.has("--verbose"),
-                           .keep_files = args.has("--keep-files")
-                                             ? std::optional(args.text("--keep-files"))
-                                             : std::nullopt,
-                           .cores = args.all("--core")};
+  RunCommand command{.selection = read_selection(args, files),
+                     .bisect = args.has("--bisect"),
+                     .verify = args.has("--verify") || !args.text("--verify-with").empty(),
+                     .verify_with = args.text("--verify-with"),
+                     .trace = trace,
+                     .trace_from = args.virtual_time("--from", {}),
+                     .trace_until = args.virtual_time("--until", kForever),
+                     .json = args.choice("--format") == "json",
+                     .live = args.has("--live"),
+                     .outputs = read_outputs(args, all_formats(), args.has("--live")),
+                     .verbose = args.has("--verbose"),
+                     .keep_files = args.has("--keep-files")
+                                       ? std::optional(args.text("--keep-files"))
+                                       : std::nullopt,
+                     .cores = args.all("--core"),
+                     .log = read_maelstrom_log(args)};
+  read_trials(args, command.selection);
   return [command] { return execute(command); };
 }
 
 const bool kRegistered = Commands::add(
     {.name = "run",
      .order = 10,
+     .task = Task::replay,
      .usage = "FILE...",
      .summary = "Run scenarios and report violations",
      .details = "The report shows the violated invariants, the values that clients read, how long "
                 "replicas were stale, and the cost of repair. The same file and seed give the same "
                 "run on every machine.",
+     .guide = "tutorial",
      .examples = {{"run t0-t5", "Node 3 crashes, misses 50 writes, rejoins and serves a read."},
                   {"run t0-t5 --sync rejoin-sync --no-expect --open",
                    "Run the same with repair, and open the report in a browser."}},

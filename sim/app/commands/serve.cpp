@@ -196,6 +196,7 @@ const bool kRegistered = Commands::add(
                 "They answer GET, SET, DEL, PING and INFO, and LOCALGET reads one node's own copy. "
                 "This validates and demonstrates the protocols: there is no authentication. Ctrl-C "
                 "stops the nodes.",
+     .guide = "guides/serve",
      .examples = {{"serve t0-t5", "Start three nodes on the ports 7379 to 7381."},
                   {"serve t0-t5 --node node-3", "Restart a node that you have killed."}},
      .exits = {{ExitStatus::as_expected, "It was stopped by SIGINT or SIGTERM."},

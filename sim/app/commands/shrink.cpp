@@ -3,6 +3,7 @@
 
 #include "model/text/printable.hpp"
 #include "model/unmet.hpp"
+#include "reports/json.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/run/report.hpp"
 #include "reports/terminal/page.hpp"
@@ -28,6 +29,7 @@ struct ShrinkCommand {
   std::string save{};  // empty: standard output
   std::optional<Duration> time_max{};
   std::optional<std::uint32_t> reseeds{};
+  bool json = false;
 };
 
 // A file that expects what does not happen fails by what it says, not by what it does: nothing of
@@ -91,7 +93,7 @@ std::string cause_report(const sim::Shrunk& shrunk, const sim::Signature& signat
   ReportedCause cause = shrunk.trial.cause_of(signature);
   if (!is_interrupted()) sim::complete_cause(workers, shrunk.schedule, signature, cause);
   if (cause.text.empty()) return {};
-  reports::Page page(reports::TextOptions().width, false);
+  reports::Page page(report_width(), false);
   page.paragraph(reports::titled_sentence(signature.what, shrunk.trial.says_of(signature)), 0, 2);
   for (const std::string& each : reports::cause_paragraphs(cause)) page.paragraph(each, 0, 2);
   return page.take();
@@ -153,16 +155,27 @@ ExitStatus execute(const ShrinkCommand& command) {
       file_of(*shrunk, *signature, portrait, command, job) +
       sim::reseeded_line(workers, shrunk->schedule, *signature, shrunk->trial.events,
                          {command.reseeds, is_interrupted});
-  if (command.save.empty()) {
-    print(yaml);
-  } else if (const auto problem = os::write_atomically(command.save, escape_controls(yaml))) {
-    // It could be written when this began: what it took long to find is not lost.
-    print(yaml);
-    return fail_with(error_text(*problem), ExitStatus::own_failure);
-  } else {
-    print("Shrunk to " + to_text(*shrunk) + ": " + command.save + "\n");
+  const auto problem = command.save.empty()
+                           ? std::nullopt
+                           : os::write_atomically(command.save, escape_controls(yaml));
+  // If the file cannot be written after all, the result is printed, so that it is not lost.
+  const bool is_saved = !command.save.empty() && !problem;
+  if (command.json) {
+    const reports::Json report = {
+        {"signature", sim::to_slug(*signature)},
+        {"says", shrunk->trial.says_of(*signature)},
+        {"minimal", shrunk->minimal},
+        {"runs", shrunk->runs},
+        {"saved", is_saved ? reports::Json(command.save) : reports::Json()},
+        {"scenario", yaml}};
+    print(reports::dumped(report, 2) + "\n");
+  } else if (is_saved) {
+    print_wrapped("Shrunk to " + to_text(*shrunk) + ": " + command.save + "\n");
     print(cause_report(*shrunk, *signature, workers));
+  } else {
+    print(yaml);
   }
+  if (problem) return fail_with(error_text(*problem), ExitStatus::own_failure);
   return is_interrupted() ? ExitStatus::interrupted : ExitStatus::as_expected;
 }
 
@@ -170,7 +183,7 @@ Flags declare_flags() {
   return selection_flags() +
          Flags{Flag{"--save", "FILE", "Write the scenario to FILE instead of printing it"}
                    .completed_by(complete_files),
-               budget_flag(), reseeds_flag(), jobs_flag()};
+               budget_flag(), reseeds_flag(), jobs_flag(), format_flag()};
 }
 
 Action read_flags(Args& args) {
@@ -178,18 +191,21 @@ Action read_flags(Args& args) {
                               .jobs = read_jobs(args),
                               .save = args.text("--save"),
                               .time_max = read_budget(args),
-                              .reseeds = read_reseeds(args)};
+                              .reseeds = read_reseeds(args),
+                              .json = args.choice("--format") == "json"};
   return [command] { return execute(command); };
 }
 
 const bool kRegistered = Commands::add(
     {.name = "shrink",
      .order = 80,
+     .task = Task::search,
      .usage = "FILE",
      .summary = "Find the smallest scenario that still fails in the same way",
      .details = "Steps, faults, nodes, keys and operations are removed for as long as the same "
                 "invariant is violated in the same way. If the verdict is UNKNOWN, the same check "
                 "has to stay undecided, with no lower limit.",
+     .guide = "guides/fuzz",
      .examples = {{"shrink t0-t5 --no-expect", "Print the smallest scenario."},
                   {"shrink t0-t5 --no-expect --save small.yaml", "Save it to a file."}},
      .exits = {{ExitStatus::as_expected, "The smallest scenario was printed or saved."},

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "model/text/printable.hpp"
+#include "reports/json.hpp"
 #include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
@@ -33,31 +34,69 @@ Words known_omissions(const sim::Scenario& scenario, std::uint64_t first_seed) {
   return out;
 }
 
-void print_omissions(const Job& job, const Selection& selection) {
+// The omissions of the scenario, and then the additional ones of each variant.
+Words omissions_of(const Job& job, const Selection& selection) {
   const Words common = known_omissions(job.scenario, job.first_seed);
-  for (const std::string& each : common) print("  " + escape_line(each) + "\n");
+  Words out = common;
   const sim::ComparisonQuestion& question = job.scenario.question();
-  if (!question.goal.is_asked && question.conditions.empty()) return;
+  if (!question.goal.is_asked && question.conditions.empty()) return out;
   const auto parsed = sim::parse_scenario(job.file, vocabulary());
-  if (!parsed) return;
-  const auto print_variant = [&](const std::string& name,
-                                 const std::vector<sim::Override>& changes) {
+  if (!parsed) return out;
+  const auto add_variant = [&](const std::string& name, const std::vector<sim::Override>& changes) {
     std::vector<sim::Override> overrides = overrides_of(selection);
     overrides.insert(overrides.end(), changes.begin(), changes.end());
     const auto variant = sim::read_scenario(*parsed, vocabulary(), overrides);
     for (const std::string& each : variant ? known_omissions(*variant, job.first_seed) : Words{}) {
-      if (std::ranges::count(common, each) == 0)
-        print("  " + escape_line(name + ": " + each) + "\n");
+      if (std::ranges::count(common, each) == 0) out.push_back(name + ": " + each);
     }
   };
   for (const std::string& name : question.incidents)
-    print_variant("incident " + name, {{kIncidentPath, name}});
+    add_variant("incident " + name, {{kIncidentPath, name}});
   for (const auto& each : question.candidates)
-    print_variant("candidate " + each.name, each.overrides);
+    add_variant("candidate " + each.name, each.overrides);
   for (const auto& each : question.conditions) {
     for (const std::string& value : each.values)
-      print_variant(each.path + "=" + value, {{each.path, value}});
+      add_variant(each.path + "=" + value, {{each.path, value}});
   }
+  return out;
+}
+
+void print_valid(const Job& job, const Selection& selection) {
+  const Schedule schedule = job.schedule(job.first_seed);
+  print_wrapped(escape_line(job.file + ": valid. " + schedule.name) + ": " +
+                reports::counted(schedule.timeline.size(), "step") + ", " +
+                reports::counted(schedule.cluster.nodes, "node") + ", seed " +
+                std::to_string(job.first_seed) + ", " + reports::counted(job.trials, "trial") +
+                "\n");
+  for (const std::string& idle : sim::system_of(schedule)->doubts())
+    print_wrapped("  note: " + idle + "\n");
+  for (const std::string& each : omissions_of(job, selection))
+    print_wrapped("  " + escape_line(each) + "\n");
+}
+
+reports::Json json_of(const std::string& file, const Job& job, const Selection& selection) {
+  Words warnings = sim::system_of(job.schedule(job.first_seed))->doubts();
+  for (const Diagnosis& each : job.scenario.warnings()) warnings.push_back(each.says);
+  return {{"file", file},
+          {"valid", true},
+          {"warnings", warnings},
+          {"not_exercised", omissions_of(job, selection)}};
+}
+
+ExitStatus validate_as_json(Selection selection) {
+  ExitStatus status = ExitStatus::as_expected;
+  reports::Json all = reports::Json::array();
+  for (const std::string& file : std::exchange(selection.files, {})) {
+    selection.files = {file};
+    if (const auto jobs = load(selection)) {
+      all.push_back(json_of(file, jobs->front(), selection));
+    } else {
+      all.push_back({{"file", file}, {"valid", false}, {"errors", jobs.error()}});
+      status = ExitStatus::bad_input;
+    }
+  }
+  print(reports::dumped(all.size() == 1 ? all.front() : all, 2) + "\n");
+  return status;
 }
 
 ExitStatus validate(Selection selection, bool resolved) {
@@ -75,16 +114,9 @@ ExitStatus validate(Selection selection, bool resolved) {
       print_error("warning: " + escape_line(each.says) + "\n");
     if (resolved) {
       print(job.scenario.resolved(true));
-      continue;
+    } else {
+      print_valid(job, selection);
     }
-    const Schedule schedule = job.schedule(job.first_seed);
-    print(escape_line(job.file + ": valid. " + schedule.name) + ": " +
-          reports::counted(schedule.timeline.size(), "step") + ", " +
-          reports::counted(schedule.cluster.nodes, "node") + ", seed " +
-          std::to_string(job.first_seed) + ", " + reports::counted(job.trials, "trial") + "\n");
-    for (const std::string& idle : sim::system_of(schedule)->doubts())
-      print("  note: " + idle + "\n");
-    print_omissions(job, selection);
   }
   return status;
 }
@@ -92,22 +124,29 @@ ExitStatus validate(Selection selection, bool resolved) {
 Flags declare_flags() {
   return Flags{file_argument()} + change_flags() +
          Flags{{"--resolved", "",
-                "Print the merged settings, and the file, preset or flag that gave each one"}};
+                "Print the merged settings, and the file, preset or flag that gave each one"},
+               format_flag()};
 }
 
 Action read_flags(Args& args) {
   const Selection selection = read_changes(args, args.all("FILE"));
   check_file_count(args, selection.files);
+  if (args.choice("--format") == "json") {
+    args.forbid({"--resolved"}, "prints YAML, so it cannot be combined with --format json");
+    return std::bind_front(validate_as_json, selection);
+  }
   return std::bind_front(validate, selection, args.has("--resolved"));
 }
 
 const bool kRegistered = Commands::add(
     {.name = "validate",
      .order = 20,
+     .task = Task::replay,
      .usage = "FILE...",
      .summary = "Check scenario files without running them",
      .details = "Each error is shown with its line, its column and the values that are allowed. A "
                 "valid file gets a line for the faults and checks that its settings rule out.",
+     .guide = "guides/scenario",
      .examples = {{"validate t0-t5", "Report every error in the file."},
                   {"validate t0-t5 --resolved --sync kafka",
                    "Show where each setting comes from."}},

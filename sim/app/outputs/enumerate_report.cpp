@@ -47,7 +47,7 @@ std::string reproduce(const sim::Enumeration::Kept& kept) {
 
 void put_failures(reports::Page& page, const sim::Space& space, const sim::Enumeration& result) {
   const auto line = [&page](std::string_view name, const std::string& text) {
-    if (!text.empty()) page.verbatim(fmt::format("{:<11}{}", name, text), 2);
+    if (!text.empty()) page.field(name, text);
   };
   for (std::size_t i = 0; i < result.kept.size(); ++i) {
     const auto& group = result.progress.groups[i];

@@ -5,6 +5,7 @@
 #include "model/text/listing.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/app/cli/terminal.hpp"
 
 namespace rejoin::app {
 namespace {
@@ -22,6 +23,7 @@ reports::TextOptions run_text_options(const Selection& selection,
                                       const Schedule& schedule) {
   reports::TextOptions out;
   out.colour = wants_colour();
+  out.width = report_width();
   if (selection.sync) out.sync_flag = " --sync " + shell_word(*selection.sync);
   if (selection.system) out.flags = " --system " + shell_word(*selection.system);
   // The report of trials names the seed of one of them itself.

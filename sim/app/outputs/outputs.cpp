@@ -88,8 +88,9 @@ Flags output_flags(const FormatInfos& formats, const std::string& place) {
     if (line.word.find('=') != std::string::npos) return;
     for (const FormatInfo& format : formats) line.candidates.emplace_back(format.name, format.help);
   };
-  return {Flag{"--out", "FORMAT[=FILE]", help}.repeatable().completed_by(complete),
-          {"--open", "", "Write the HTML report and open it in a browser"}};
+  return in_group(FlagGroup::reports,
+                  {Flag{"--out", "FORMAT[=FILE]", help}.repeatable().completed_by(complete),
+                   {"--open", "", "Write the HTML report and open it in a browser"}});
 }
 
 OutRequests read_outputs(Args& args, const FormatInfos& formats, bool needs_page) {
@@ -104,6 +105,13 @@ OutRequests read_outputs(Args& args, const FormatInfos& formats, bool needs_page
     args.fail("--open cannot show a page that goes to standard output",
               "--out html=FILE, or --out html");
   }
+  return out;
+}
+
+OutRequests read_outputs_and_format(Args& args, const FormatInfos& formats) {
+  OutRequests out = read_outputs(args, formats);
+  if (args.choice("--format") == "json")
+    out.all.push_back(read_out_word(args, formats, "json=-").value());
   return out;
 }
 

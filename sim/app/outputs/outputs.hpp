@@ -71,6 +71,9 @@ struct OutRequests {
 [[nodiscard]] OutRequests read_outputs(Args& args, const FormatInfos& formats,
                                        bool needs_page = false);
 
+// Also reads `--format json`, as `--out json=-`.
+[[nodiscard]] OutRequests read_outputs_and_format(Args& args, const FormatInfos& formats);
+
 // The share of a command's results that a record holds.
 struct OutputPart {
   bool to_named_files = true;

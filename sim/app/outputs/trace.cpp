@@ -282,16 +282,32 @@ TraceLine line_of(MonotonicTime at, std::uint64_t event, const FactSource& sourc
 
 void TracePrinter::put(const TraceLine& line) const {
   if (!options_.filter.matches(line)) return;
-  (options_.to_stderr ? print_error : print)(to_text(line) + "\n");
+  (options_.to_stderr ? print_error : print_wrapped)(to_text(line) + "\n");
 }
 
 void TracePrinter::on_event(const sim::TraceEvent& event) {
-  if (is_wanted(event.at)) put(line_of(event));
+  const bool is_logged =
+      options_.log && options_.log->received && event.kind == sim::EventKind::deliver;
+  if (is_logged || is_wanted(event.at)) put(line_of(event));
+}
+
+void TracePrinter::on_send(MonotonicTime at, std::uint64_t event, Address from, Address to,
+                           ByteView frame, const Tag& tag) {
+  if (!options_.log || !options_.log->sent) return;
+  put({.at = at,
+       .event = event,
+       .host = name_of_host(from),
+       .other = name_of_host(to),
+       .kind = name_of_kind(tag.kind),
+       .purpose = tag.purpose,
+       .what = "to " + name_of_host(to) + ": " + sim::message_description(frame)});
 }
 
 void TracePrinter::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                            const Fact& fact) {
-  if (is_wanted(at)) put(line_of(at, event, source, fact));
+  const bool is_logged =
+      options_.log && options_.log->output && std::holds_alternative<fact::Logged>(fact);
+  if (is_logged || is_wanted(at)) put(line_of(at, event, source, fact));
 }
 
 void TracePrinter::on_drop(MonotonicTime at, std::uint64_t event, Address from, Address to,

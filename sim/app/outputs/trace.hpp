@@ -68,20 +68,27 @@ class TraceFilter {
 
 class TracePrinter final : public sim::TraceSink {
  public:
+  // Instead of the whole trace: the parts that Maelstrom can log.
+  struct Log {
+    bool output = false;  // the lines that nodes write to standard error
+    bool sent = false;
+    bool received = false;
+  };
   struct Options {
     TraceFilter filter;
     MonotonicTime from{};
     MonotonicTime until = kForever;
     bool to_stderr = false;
+    std::optional<Log> log{};
   };
   explicit TracePrinter(Options options) : options_(std::move(options)) {}
 
   void on_event(const sim::TraceEvent& event) override;
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                const Fact& fact) override;
-  // A message is shown when it arrives, or is dropped.
-  void on_send(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/, Address /*to*/,
-               ByteView /*frame*/, const Tag& /*tag*/) override {}
+  // Only for a Log. A trace shows a message when it arrives, or is dropped.
+  void on_send(MonotonicTime at, std::uint64_t event, Address from, Address to, ByteView frame,
+               const Tag& tag) override;
   void on_drop(MonotonicTime at, std::uint64_t event, Address from, Address to, const Tag& tag,
                sim::DropReason reason) override;
   void on_mishap(MonotonicTime at, std::uint64_t event, Address from, Address to, const Tag& tag,
@@ -91,7 +98,7 @@ class TracePrinter final : public sim::TraceSink {
 
  private:
   [[nodiscard]] bool is_wanted(MonotonicTime at) const {
-    return at >= options_.from && at <= options_.until;
+    return !options_.log && at >= options_.from && at <= options_.until;
   }
   void put(const TraceLine& line) const;
   void put_message(MonotonicTime at, std::uint64_t event, Address from, Address to, const Tag& tag,

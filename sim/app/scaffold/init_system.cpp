@@ -6,6 +6,7 @@
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/help/topics.hpp"
 #include "sim/scenario/builtin.hpp"
 
 namespace rejoin::app {
@@ -13,9 +14,17 @@ namespace rejoin::app {
 namespace example_system {
 namespace {
 
-constexpr std::string_view kFolder = "real/";
-constexpr std::string_view kClusterFile = "/cluster.yaml";
+constexpr std::string_view kFolder = "examples/";
 constexpr std::string_view kInstall = "# Install: ";
+
+// The first guide that runs the command that copies this example.
+std::string guide_of(const std::string& name) {
+  for (const auto& [page, text] : sim::embedded_files(manual_data())) {
+    if (page.starts_with("guides/") && text.find("$ rejoin init --example " + name) != text.npos)
+      return std::string(page.substr(0, page.rfind('.')));
+  }
+  return "topics";
+}
 
 }  // namespace
 }  // namespace example_system
@@ -24,8 +33,9 @@ std::vector<std::string> example_system_names() {
   using namespace example_system;
   std::vector<std::string> out;
   for (const sim::BuiltinFile& file : sim::embedded_files(template_data())) {
-    if (!file.name.starts_with(kFolder) || !file.name.ends_with(kClusterFile)) continue;
-    out.emplace_back(file.name.substr(kFolder.size(), file.name.rfind('/') - kFolder.size()));
+    if (!file.name.starts_with(kFolder)) continue;
+    const std::string name(file.name.substr(kFolder.size(), file.name.rfind('/') - kFolder.size()));
+    if (out.empty() || out.back() != name) out.push_back(name);
   }
   return out;
 }
@@ -48,6 +58,13 @@ void print_example_next(const std::string& name, const std::string& folder) {
   reports::Page page(report_width(), wants_colour());
   page.paragraph("The example " + name + " is in " + folder + ":");
   page.paragraph(join(files, ", ", [](const auto& file) { return file.first; }), 2);
+  if (!files.contains("cluster.yaml")) {
+    page.section("Try next");
+    page.verbatim("cd " + shell_word(folder), 2, reports::Paint::strong);
+    page.verbatim(program_words() + " help " + example_system::guide_of(name), 2,
+                  reports::Paint::strong);
+    return print(page.take());
+  }
   page.section("Install what it needs");
   page.verbatim("cd " + shell_word(folder), 2, reports::Paint::strong);
   std::istringstream lines(files.at("cluster.yaml"));

@@ -49,32 +49,34 @@ void read_pods(Args& args, sim::EngineOptions& engine) {
 
 Flags spread_flags(const std::string& units, const std::string& default_size) {
   const Words backends = sim::engine_names();
-  return Flags{
-      Flag{"--on", "BACKEND",
-           "Run the " + units + " in chunks on " + join_words(backends, "or") +
-               "; the same command resumes. -j then applies to each chunk and defaults to 1"}
-          .with_choices(backends),
-      {"--chunk-size", "N", "Put N " + units + " in a chunk (default: " + default_size + ")"},
-      {"--tasks", "N", "Run at most N chunks at a time"},
-      {"--attempts", "N", "Submit a chunk at most N times", "3"},
-      Flag{"--backend-arg", "VALUE",
-           "Pass this to sbatch, kubectl or parallel, as in --backend-arg=--partition=long"}
-          .with_alias("--engine-arg")
-          .repeatable(),
-      {"--image", "IMAGE", "The container image for Kubernetes"},
-      {"--volume", "CLAIM[:DIR]",
-       "The volume that pods share with this machine, and where it is mounted here "
-       "(default: the current directory)"},
-      Flag{"--requests", "RESOURCE=AMOUNT,...",
-           "The resource requests of each pod, as in memory=2Gi (default: cpu=N for -j N)"}
-          .repeatable(),
-      Flag{"--limits", "RESOURCE=AMOUNT,...", "The resource limits of each pod, as in memory=4Gi"}
-          .repeatable(),
-      Flag{"--pod-security", "LEVEL",
-           "restricted, or unconfined to drop the seccomp profile, which real programs need "
-           "for exact replays",
-           "restricted"}
-          .with_choices({"restricted", "unconfined"})};
+  return in_group(
+      FlagGroup::distributed,
+      Flags{Flag{"--on", "BACKEND",
+                 "Run the " + units + " in chunks on " + join_words(backends, "or") +
+                     "; the same command resumes. -j then applies to each chunk and defaults to 1"}
+                .with_choices(backends),
+            {"--chunk-size", "N", "Put N " + units + " in a chunk (default: " + default_size + ")"},
+            {"--tasks", "N", "Run at most N chunks at a time"},
+            {"--attempts", "N", "Submit a chunk at most N times", "3"},
+            Flag{"--backend-arg", "VALUE",
+                 "Pass this to sbatch, kubectl or parallel, as in --backend-arg=--partition=long"}
+                .with_alias("--engine-arg")
+                .repeatable(),
+            {"--image", "IMAGE", "The container image for Kubernetes"},
+            {"--volume", "CLAIM[:DIR]",
+             "The volume that pods share with this machine, and where it is mounted here "
+             "(default: the current directory)"},
+            Flag{"--requests", "RESOURCE=AMOUNT,...",
+                 "The resource requests of each pod, as in memory=2Gi (default: cpu=N for -j N)"}
+                .repeatable(),
+            Flag{"--limits", "RESOURCE=AMOUNT,...",
+                 "The resource limits of each pod, as in memory=4Gi"}
+                .repeatable(),
+            Flag{"--pod-security", "LEVEL",
+                 "restricted, or unconfined to drop the seccomp profile, which real programs need "
+                 "for exact replays",
+                 "restricted"}
+                .with_choices({"restricted", "unconfined"})});
 }
 
 std::optional<Spread> read_spread(Args& args, std::uint32_t jobs) {

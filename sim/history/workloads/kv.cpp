@@ -56,7 +56,8 @@ std::string kv_form_problem(const MicroOp& micro_op, bool of_output) {
      .generate = [](const Params& params) -> std::unique_ptr<Generator> {
        return std::make_unique<KvGenerator>(params);
      },
-     .check = registers::check_texts});
+     .check = registers::check_texts},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::history::kv

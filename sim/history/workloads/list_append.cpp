@@ -67,7 +67,8 @@ std::string form_problem(const MicroOp& micro_op, bool of_output) {
                 "timeline:\n"
                 "  - { workload: { model: list-append, operations: 200 } }",
      .blind_spot = "anomalies that the chosen consistency models allow, or that no read reveals; "
-                   "registers reveal fewer than lists"});
+                   "registers reveal fewer than lists"},
+    Rank::core);
 
 }  // namespace
 }  // namespace rejoin::sim::history::list_append

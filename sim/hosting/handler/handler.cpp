@@ -114,7 +114,8 @@ std::string problem(const SystemOptions& options) {
      .problem = problem,
      .make = [](Machine& machine, const SystemOptions& options) -> std::unique_ptr<Replica> {
        return std::make_unique<Handler>(machine, options);
-     }});
+     }},
+    Rank::core);
 
 }  // namespace
 

@@ -382,7 +382,8 @@ std::string model_problem(const SystemOptions& options, std::string_view model,
        return std::make_unique<Library>(machine, options);
      },
      .model_problem = model_problem,
-     .shares_process = true});
+     .shares_process = true},
+    Rank::core);
 
 }  // namespace
 

@@ -453,7 +453,8 @@ std::vector<ParamSpec> params() {
      .has_tcp = true,
      .describe_message = describe_packet,
      .capabilities = capabilities,
-     .inspect_packet = inspect_packet});
+     .inspect_packet = inspect_packet},
+    Rank::core);
 
 }  // namespace
 

@@ -56,8 +56,8 @@ std::string fault_end_words(const std::string& began) {
       {" crash", " restart"},
       {" stops gracefully", " restarts"},
       {" stop gracefully", " restart"},
-      {" stands still", " resumes"},
-      {" stand still", " resume"},
+      {" pauses", " resumes"},
+      {" pause", " resume"},
       {" cut off from everyone", " reconnected"}};
   for (const auto& [verb, opposite] : kOpposites) {
     if (began.ends_with(verb)) return began.substr(0, began.size() - verb.size()) + opposite;

@@ -30,6 +30,13 @@ std::string lasting(const std::vector<Vocabulary::Plugin>& faults) {
   return "faults with a duration: " + names;
 }
 
+// `wait: 5s` is a step with the trigger `after: 5s` and no action.
+bool is_timed_wait(const Entry& entry) {
+  const Tree& value = entry.value;
+  return same_name(entry.key, "wait") && value.is_scalar() &&
+         value.text.find_first_of("0123456789") != std::string::npos;
+}
+
 Tree who_tree(const trigger::When& when) {
   if (!when.who.empty()) return tree_of(ParamValue(when.who));
   return make_scalar(when.node.is_none() ? "any" : to_name(when.node));
@@ -48,7 +55,8 @@ const Form<Step> ScheduleReader::kStep = {
      "makes a value"},
     {"workload", "workload", "Generate random operations"},
     {"wait", "wait",
-     "Do nothing except wait for the trigger. With `converged`, also wait until the replicas of an "
+     "Do nothing for this long, or only wait for the trigger. With `converged`, wait until the "
+     "replicas of an "
      "external system agree; later `at` steps move by that time"},
     {"end", "string", "End the fault of the step with this label"},
     {"remove", "true", "Drop the inherited step with this label"},
@@ -157,6 +165,14 @@ std::optional<Step> ScheduleReader::read_step(const Tree& tree) {
     problems_.add(tree.mark, "a step needs an action or a trigger",
                   "write an action, or `at`, `after` or `when`");
     return std::nullopt;
+  }
+  if (action != nullptr && is_timed_wait(*action)) {
+    if (trigger != nullptr) {
+      problems_.add(action->mark, "`wait` with a duration and `" + trigger->key + "` in one step",
+                    "write a separate step for each");
+    }
+    step.trigger = read_trigger(*action);
+    action = nullptr;
   }
   step.action = action != nullptr ? read_action(with_step_options(*action, tree)) : action::Wait{};
   for (const Entry& entry : tree.entries) {
@@ -418,8 +434,7 @@ Action ScheduleReader::read_action(const Entry& entry) {
     if (entry.value.text == "converged") return action::Wait{.for_replicas = true};
     if (entry.value.kind != Tree::Kind::null &&
         !(entry.value.is_scalar() && entry.value.text == "true")) {
-      wrong(entry.value, "wait", "true or converged",
-            "use `at`, `after` or `when` to set how long");
+      wrong(entry.value, "wait", "a duration, true or converged");
     }
     return action::Wait{};
   }

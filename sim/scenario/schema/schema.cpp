@@ -99,7 +99,7 @@ std::vector<std::string> invariant_names(const Vocabulary& vocabulary) {
 Types plain_types() {
   Types types = {
       {"anything", true},
-      {"wait", any_of({nothing(), {{"const", "converged"}}})},
+      {"wait", any_of({ref("duration"), nothing(), {{"const", "converged"}}})},
       {"true", {{"const", true}}},
       {"any", {{"const", "any"}}},
       {"format", {{"const", kFormat}}},

@@ -242,6 +242,9 @@ std::string known_hint(std::string_view name, const std::vector<std::string>& kn
   if (near.empty()) near = nearest_name(name, known);
   if (!near.empty() && !listed.empty())
     return "did you mean `" + near + "`? see `rejoin list " + std::string(listed) + "`";
+  // So many names would hide the suggestion.
+  constexpr std::size_t kNamesMax = 60;
+  if (!near.empty() && known.size() > kNamesMax) return "did you mean `" + near + "`?";
   return (near.empty() ? "" : "did you mean `" + near + "`? ") + "expected one of: " + join(known);
 }
 

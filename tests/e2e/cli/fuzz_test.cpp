@@ -88,7 +88,7 @@ TEST_CASE("fuzz command: what it cannot do is said before the first seed, with e
       {{"fuzz"}, "error: `rejoin fuzz` needs a scenario file"},
       {{"fuzz", kFuzz, "--seeds", "9..3"},
        "`9..3` is empty: the first seed is larger than the last"},
-      {{"fuzz", kFuzz, "--seeds", "7"}, "`7` is not a range\n  hint: --runs 7 for that many"},
+      {{"fuzz", kFuzz, "--seeds", "7", "--runs", "7"}, "cannot be combined with --seeds"},
       {{"fuzz", kFuzz, "--seeds", "a..9"}, "`a..9` is not a range of seeds"},
       {{"fuzz", kFuzz, "--seeds", "1..9", "--runs", "4"}, "--runs cannot be combined with --seeds"},
       {{"fuzz", kFuzz, "--seeds", "1..9", "--seed", "4"}, "--seed cannot be combined with --seeds"},

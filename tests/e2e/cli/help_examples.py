@@ -15,7 +15,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cluster"))
 from support import REJOIN, rejoin
 
 # These examples show a failure.
-FAILING = ("fuzz partition-rejoin --sync none", "check history.jsonl --check no-stale-read,monotonic-reads")
+FAILING = ("run t0-t5 --no-expect", "fuzz partition-rejoin --sync none", "check history.jsonl --check no-stale-read,monotonic-reads")
 # Searches that take minutes get fewer seeds.
 SHORTER = {"--runs 1000000": "--runs 20", "--runs 1000": "--runs 1000 --bug raft-no-pre-vote", "replicate=raft": "replicate=raft --runs 5",
            "partition-rejoin --sync none$": "partition-rejoin --sync none --runs 5 --no-shrink"}
@@ -44,7 +44,7 @@ HTTPServer(("", 8080), Handler).serve_forever()  # on the simulated network
 def examples():
     overview = rejoin("--help").stdout
     pages = [overview] + [rejoin("help", name).stdout for name in re.findall(r"(?m)^  ([a-z]+)  ", overview)]
-    return sorted({line for page in pages for line in re.findall(r"(?m)^  rejoin (.*)", page)})
+    return sorted({line for page in pages for line in re.findall(r"(?m)(?:^  |as in `)rejoin ([^`\n]*)", page)})
 
 
 def prepare(home, example):

@@ -41,8 +41,8 @@ TEST_CASE("init fills in every template") {
     const test::Finished finished = test::rejoin({"init", "--lang", language, folder});
     CHECK(finished.status == 0);
     CHECK(finished.err.empty());
-    for (const char* const name :
-         {"README.md", "scenario.yaml", ".gitignore", ".github/workflows/rejoin.yml"}) {
+    for (const char* const name : {"README.md", "scenario.yaml", "search.yaml", "schema.json",
+                                   ".gitignore", ".github/workflows/rejoin.yml"}) {
       const std::string text = text_of(fs::path(folder) / name);
       CHECK_MESSAGE(!text.empty(), name);
       CHECK_MESSAGE(!std::regex_search(text, place), text);

@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include "sim/app/cli/command_spec.hpp"
-#include "sim/app/cli/help.hpp"
+#include "sim/app/help/help.hpp"
 #include "tests/support/process.hpp"
 #include "tests/support/skip.hpp"
 

@@ -32,13 +32,9 @@ struct Mistake {
 TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what is allowed" *
           doctest::test_suite("extended")) {
   const std::vector<Mistake> mistakes = {
-      {{},
-       "error: `rejoin` needs a command\n  hint: commands: run, validate, list, schema, fuzz, "
-       "campaign, enumerate, shrink, explain, hunt, compare, init, serve, check, play, completion, "
-       "man\n"},
       {{"rnu", kSeed},
        "error: `rejoin` has no command `rnu`\n"
-       "  hint: did you mean `run`? commands: run, validate, list, schema, fuzz, campaign, "
+       "  hint: did you mean `run`? commands: run, validate, help, list, schema, fuzz, campaign, "
        "enumerate, shrink, explain, hunt, compare, init, serve, check, play, completion, man\n"},
       {{"--versoin"},
        "error: `rejoin` has no flag `--versoin`\n"
@@ -52,23 +48,15 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
        "txn-list-append, txn-rw-register, unique-ids\n"},
       {{"run", kSeed, "--sede", "5"},
        "error: `rejoin run` has no flag `--sede`\n"
-       "  hint: did you mean `--seed`? flags: --help, --seed, --set, --sync, --system, "
-       "--maelstrom, --workload, --node-count, --time-limit, --rate, --concurrency, --latency, "
-       "--latency-dist, --nemesis, --nemesis-interval, --topology, --availability, "
-       "--consistency-models, --key-count, --max-txn-length, --max-writes-per-key, "
-       "--no-expect, --verify, --verify-with, --bisect, --trace, --from, "
-       "--until, --keep-files, --core, --format, --out, --open, --live, --verbose\n"},
+       "  hint: did you mean `--seed`? common flags: --seed, --set, --sync, --no-expect, --runs, "
+       "--verbose, --format, --out, --open; `rejoin run --help` shows all\n"},
       {{"run", kSeed, "--verifi=yes"},
        "error: `rejoin run` has no flag `--verifi`\n"
-       "  hint: did you mean `--verify`? flags: --help, --seed, --set, --sync, --system, "
-       "--maelstrom, --workload, --node-count, --time-limit, --rate, --concurrency, --latency, "
-       "--latency-dist, --nemesis, --nemesis-interval, --topology, --availability, "
-       "--consistency-models, --key-count, --max-txn-length, --max-writes-per-key, "
-       "--no-expect, --verify, --verify-with, --bisect, --trace, --from, "
-       "--until, --keep-files, --core, --format, --out, --open, --live, --verbose\n"},
+       "  hint: did you mean `--verify`? common flags: --seed, --set, --sync, --no-expect, --runs, "
+       "--verbose, --format, --out, --open; `rejoin run --help` shows all\n"},
       {{"run"},
        "error: `rejoin run` needs a scenario file\n"
-       "  hint: rejoin run scenarios/seed/t0-t5.yaml\n"},
+       "  hint: try `rejoin run t0-t5`; `rejoin list scenarios` shows more\n"},
       {{"run", kSeed, "--seed", "x"},
        "error: --seed: `x` is not a seed\n"
        "  hint: a whole number from 0 to 18446744073709551615, or the hash of a commit\n"},

@@ -71,7 +71,10 @@ check: [majority-serves: {{ within: {within} }}]
         for store, fault, code in (("versions: hlc\nclient: { write: all }", "crash: node-3", "too-few-owners"),
                                    ("replicate: raft\nraft: { check-quorum: false }", deaf, "one-way-cut")):
             self.assertEqual(self.broken(self.scenario(store, fault, "15s")), {"majority-serves"})
-            self.assertIn(f"Excused: {code} (", self.text(self.scenario(store, fault)))
+            summary, full = (self.text(self.scenario(store, fault), *flags) for flags in ((), ("-v",)))
+            self.assertRegex(summary, r"Not counted: \d+ violations?, because ")
+            self.assertNotIn(code, summary)
+            self.assertIn(f"({code})", full)
 
     def test_reads_are_checked_while_the_fences_are_open(self):
         for within in "0s", "5s":

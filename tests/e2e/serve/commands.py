@@ -81,9 +81,11 @@ class Commands(Served):
         client = self.client_of_one_node()
         client.socket.sendall(b"\r\nPING\r\n\n set  a b\n\r\n" + request("GET", "a"))
         self.assertEqual([client.reply() for _ in range(3)], ["+PONG", "+OK", "b"])
-        for version, head, nil in (("3", "%3", "_"), ("2", "*6", None)):
+        for version, head, nil in (("3", "%4", "_"), ("2", "*8", None)):
             self.assertEqual(client("HELLO", version), head)
-            self.assertIn(":" + version, [client.reply() for _ in range(6)])
+            fields = {client.reply(): client.reply() for _ in range(4)}
+            self.assertEqual(fields["proto"], ":" + version)
+            self.assertRegex(fields["version"], r"^\d+\.\d+\.\d+$")
             self.assertEqual(client("GET", "never"), nil)
         self.assertIn("-NOPROTO", client("HELLO", "4"))
         self.assertIn("'AUTH'", client("HELLO", "3", "AUTH", "me", "secret"))

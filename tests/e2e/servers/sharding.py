@@ -233,7 +233,7 @@ class BadInput(Sharded):
                     output = self.call(2, "validate", self.file(rounds(program(), "kills")), "--set", f"{path}={value}")
                     self.assertIn(path.split(".")[1], output)
         self.rejected("scale-out", rounds(program(), "scale-uot"))
-        self.rejected("true or converged", scenario(program(), "wait: agreed"))
+        self.rejected("a duration, true or converged", scenario(program(), "wait: agreed"))
         self.rejected("client-9", scenario(program(), "run: echo, on: client-9"))
 
     def test_a_missing_prerequisite_is_named(self):

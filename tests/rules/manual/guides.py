@@ -1,6 +1,7 @@
 """guides.py REJOIN [unittest arguments]: checks the output that the README and the manual show.
 
-Each page runs in its own scratch directory. UPDATE_GOLDEN=1 rewrites the output in the pages, and
+Each page runs in its own scratch directory, on a terminal of 80 columns and without the
+repository's files. UPDATE_GOLDEN=1 rewrites the output in the pages, and
 REJOIN_PAGES=REGEX selects pages by their paths. sim/manual/internals/contributing.md describes the
 conventions for files, commands and excerpts.
 """
@@ -15,6 +16,7 @@ from pathlib import Path
 
 from excerpts import GAP, excerpt, masked, verdicts
 from markdown import MANUAL, ROOT, Block, blocks
+from terminal import COLUMNS, Terminal, too_wide
 
 GUIDES = [MANUAL / "tutorial.md", MANUAL / "reference/causes.md", *sorted((MANUAL / "guides").glob("*.md"))]
 PAGES = [ROOT / "README.md", *sorted(MANUAL.rglob("*.md"))]
@@ -25,6 +27,7 @@ HOST_DEPENDENT = {"clusters.md", "debug-servers.md", "eventual-store.md", "maels
 OUTPUT_LINES_MIN = 3
 TIMEOUT_SECONDS = 300
 INVALID_INPUT = 2
+PRINTS_A_FILE = re.compile(r"(cat|head|tail|grep) |rejoin validate .*--resolved")  # it must be copied whole
 CANNOT_TRACE = re.compile("may not be traced|cannot be handed over")
 
 
@@ -38,12 +41,12 @@ def output_lines(page: str) -> list[str]:
 
 
 class Session:
-    """A scratch directory with `rejoin` in PATH. Shell variables last between commands."""
+    """A scratch directory with `rejoin` in PATH. Shell variables and `cd` last between commands."""
 
     def __init__(self, scratch: Path, rejoin: Path) -> None:
         self.directory = scratch / "work"
         self.directory.mkdir()
-        (self.directory / "scenarios").symlink_to(ROOT / "scenarios")
+        self.wide_lines: list[str] = []
         (scratch / "rejoin").symlink_to(rejoin)
         self.assignments: list[str] = []
         # Without the variables of a CI job, to whose summary the commands would write.
@@ -53,21 +56,29 @@ class Session:
             # Go may have to download modules.
             **{name: value for name, value in os.environ.items() if re.match(r"GO|SSL_CERT_|(?i:\w+_proxy)", name)},
             "BROWSER": "true",
+            "NO_COLOR": "1",
             "GIT_CEILING_DIRECTORIES": str(scratch),
         }
 
     def run(self, line: str) -> str:
         """Runs a command, checks its exit status, and returns the output for the page."""
-        script = "\n".join([*self.assignments, re.sub(r"^\./dev run ", "rejoin run ", line)])
+        if moved := re.fullmatch(r"cd (\S+)", line):
+            self.directory = (self.directory / moved[1]).resolve(strict=True)
+            return ""
+        command = re.sub(r"^\./dev (?:rejoin |(?=run ))", "REJOIN_PROGRAM_WORDS='./dev rejoin' rejoin ", line)
+        script = "\n".join([*self.assignments, command])
         if re.match(r"\w+=", line):
             self.assignments.append(line)
-        done = subprocess.run(
-            ["bash", "-e", "-c", script], cwd=self.directory, env=self.environment,
-            stdin=subprocess.DEVNULL, capture_output=True,
-            encoding="utf-8", errors="replace", timeout=TIMEOUT_SECONDS, check=False,
-        )
-        both = done.stderr + done.stdout
-        if CANNOT_TRACE.search(both):
+        terminals = Terminal(), Terminal()
+        try:
+            done = subprocess.run(
+                ["bash", "-e", "-c", script], cwd=self.directory, env=self.environment, stdin=subprocess.DEVNULL,
+                stdout=terminals[0].file, stderr=terminals[1].file, timeout=TIMEOUT_SECONDS, check=False,
+            )
+        finally:
+            stdout, stderr = (terminal.close() for terminal in terminals)
+        both = stderr + stdout
+        if CANNOT_TRACE.search(" ".join(both.split())):
             raise unittest.SkipTest("this machine does not allow ptrace or seccomp")
         if "module requires Go" in both or "package maps is not in" in both:
             raise unittest.SkipTest("this version of Go is too old")
@@ -75,7 +86,9 @@ class Session:
         if done.returncode != (int(status[1]) if status else 0):
             raise AssertionError(f"unexpected exit status {done.returncode}\n$ {line}\n{both}")
         # Standard error also carries progress, which depends on the speed of the machine.
-        output = both if done.returncode == INVALID_INPUT else done.stdout
+        output = both if done.returncode == INVALID_INPUT else stdout
+        if not PRINTS_A_FILE.match(line):
+            self.wide_lines += [f"{line}\n{each}" for each in too_wide(both.replace(str(self.directory), "."))]
         return output.replace(str(self.directory), ".")
 
     def transcript(self, block: Block) -> str:
@@ -91,7 +104,7 @@ class Session:
         return "\n".join(lines) + "\n"
 
 
-def regenerated(page: str, rejoin: Path) -> str:
+def regenerated(page: str, rejoin: Path, wide_lines: list[str] | None = None) -> str:
     """The page with current output. A block that differs only in masked text stays as it is."""
     result, position = "", 0
     with tempfile.TemporaryDirectory() as scratch:
@@ -105,6 +118,8 @@ def regenerated(page: str, rejoin: Path) -> str:
             if masked(current) != masked(block.text):
                 result += page[position : block.span[0]] + current
                 position = block.span[1]
+    if wide_lines is not None:
+        wide_lines += session.wide_lines
     return result + page[position:]
 
 
@@ -114,7 +129,10 @@ class Guides(unittest.TestCase):
 
     def check(self, page: Path) -> None:
         shown = page.read_text(encoding="utf-8")
-        current = regenerated(shown, self.rejoin)
+        wide_lines: list[str] = []
+        current = regenerated(shown, self.rejoin, wide_lines)
+        with self.subTest("width", page=page.name):
+            self.assertFalse(wide_lines, f"lines exceed {COLUMNS} columns:\n" + "\n".join(wide_lines))
         hint = "to regenerate the page: UPDATE_GOLDEN=1 ./dev test 'commands of the guides'"
         if current == shown:
             return
@@ -158,6 +176,13 @@ class Conventions(unittest.TestCase):
         right = page.format(f"{GAP}\n2")
         self.assertEqual(regenerated(page.format("3"), Guides.rejoin), right)
         self.assertEqual(regenerated(right, Guides.rejoin), right)
+
+    def test_only_commands_and_paths_may_exceed_the_terminal(self) -> None:
+        words, path = "word " * 17, "results/" + "x" * 80
+        self.assertEqual(too_wide(f"{words}\nNext: rejoin run {words}\n  saved  {path}"), [words])
+        found: list[str] = []
+        regenerated("```console\n$ test -t 1 && seq -s ' ' 50\n```\n", Guides.rejoin, found)
+        self.assertEqual(len(found), 1)
 
     def test_a_wrong_exit_status_is_never_accepted(self) -> None:
         with self.assertRaisesRegex(AssertionError, "exit status 0"):

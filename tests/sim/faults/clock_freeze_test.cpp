@@ -37,7 +37,7 @@ TEST_CASE("a frozen wall clock stands while it lasts, and goes on from there") {
   CHECK(readings.at(500ms) == -300ms);
   CHECK(readings.at(900ms) == -400ms);
   CHECK(rig.heard[2][1] == 100);
-  CHECK(says("clock-freeze", kNode2) == "the wall clock of node-2 stands still");
+  CHECK(says("clock-freeze", kNode2) == "the wall clock of node-2 freezes");
 }
 
 }  // namespace

@@ -34,9 +34,9 @@ TEST_CASE("a pause of a host that is down touches nothing, and without one nobod
   for (const FaultRig::Arrival& arrival : rig.arrivals) {
     CHECK((arrival.at - at_time(1ms)) % 10ms == Duration{});
   }
-  CHECK(says("pause", kNode2) == "node-2 stands still");
+  CHECK(says("pause", kNode2) == "node-2 pauses");
   CHECK(says("pause", params_of({{"target", Selectors{{.kind = Selector::Kind::nodes}}}})) ==
-        "all nodes stand still");
+        "all nodes pause");
 }
 
 }  // namespace

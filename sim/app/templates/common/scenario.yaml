@@ -1,32 +1,9 @@
+# yaml-language-server: $schema=schema.json
 # Nodes crash and are isolated while clients read and write. Is any write lost or any read stale?
 format: 1
 name: store
+extends: search.yaml # the workload and the faults
 cluster: { nodes: 3, clients: 4, system: @SYSTEM@ }
-# With uneven delays, a write reaches some replicas long before the others.
-network: { latency: 1ms..10ms }
-disk: { sync: 1ms..50ms }
-client: { try-timeout: 200ms }
-timeline:
-  # Few keys and short pauses, so that operations on one key overlap. Some seeds take many keys
-  # instead, so that no overwrite hides a lost write.
-  - label: load
-    workload: { keys: { pick: [key-1..key-2, key-1..key-2, key-1..key-2, key-1..key-200] }, for: 8s, clients: 4, think: 1ms..50ms, mix: { read: 70%, write: 30% } }
-  - { label: read-only, read: { keys: key-1..key-2, clients: 2 } }
-  # A majority must serve these. They start more than `within` after the last fault.
-  - { label: serve, at: 13s, workload: { keys: key-201..key-202, operations: 12, clients: 4 } }
-# Each seed generates different faults.
-nemesis:
-  from: 500ms
-  until: 7s
-  mode: outages
-  lasting: 25% # of the seeds leave one node down or isolated
-  faults:
-    crash: { every: 500ms..2s, for: 200ms..2s, target: { pick: [random, nodes] } }
-    isolate: { every: 500ms..2s, for: 200ms..2s, target: random }
-    slow-disk: { every: 500ms..2s, for: 500ms..2s, target: random, factor: 2..5 }
-    loss: { every: 200ms..1s, for: 500ms..2s, share: 5%..30% }
-    blink: { fault: crash-loop, every: 2s..6s, for: 200ms..600ms, target: random, down: 1ms..20ms, up: 300ms..1s }
-    lost-replies: { fault: loss, every: 2s..6s, for: 200ms..1s, share: 50%..100%, from: nodes, to: clients, one-way: true }
 check: [linearizable, acknowledged-writes-survive, majority-serves: { within: 5s }, returns-to-normal]
-# The first of these needs a seed with a lasting fault, and the second one without.
+# Only some seeds can check these two: the first needs a lasting fault, and the second needs none.
 expect: { vacuous: [majority-serves, returns-to-normal] }

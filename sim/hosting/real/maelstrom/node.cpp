@@ -398,7 +398,8 @@ std::string problem_of_model(const SystemOptions& options, std::string_view mode
        return std::make_unique<Services>(machine);
      },
      .model_problem = problem_of_model,
-     .has_large_datagrams = true});
+     .has_large_datagrams = true},
+    Rank::core);
 
 }  // namespace
 

@@ -58,6 +58,15 @@ class Store {
     return put(*key, body.value("to", Json()), "cas_ok", out);
   }
 
+  // A store with only the key of that request, if this one has it.
+  [[nodiscard]] Store part_for(const Json& body) const {
+    Store out;
+    const auto key = body.find("key");
+    const auto held = key == body.end() ? values_.end() : values_.find(*key);
+    if (held != values_.end()) out.values_.insert(*held);
+    return out;
+  }
+
   void merge(const Store& other) {
     clock_ = std::max(clock_, other.clock_);
     for (const auto& [key, theirs] : other.values_) {
@@ -104,32 +113,40 @@ class LinearizableStore final : public Service {
 class SequentialStore final : public Service {
  public:
   Json answer(const std::string& from, const Json& body, const Draw& draw) override {
-    const std::uint64_t newest = dropped_ + states_.size() - 1;
+    const std::uint64_t oldest = newest_ - changes_.size();
     std::uint64_t& seen = seen_[from];
-    seen = std::max(seen, dropped_);
-    const std::uint64_t at = seen + draw(newest - seen + 1);
+    seen = std::max(seen, oldest);
+    const std::uint64_t at = seen + draw(newest_ - seen + 1);
+    const Json key = body.value("key", Json());
+    Store current = store_.part_for(body);
+    // In state `at`, the key had the value that its next change replaced.
+    const auto next =
+        std::find_if(changes_.begin() + static_cast<std::ptrdiff_t>(at - oldest), changes_.end(),
+                     [&key](const Change& each) { return each.key == key; });
+    Store tried = next == changes_.end() ? current : next->before;
     Json out;
-    Store tried = states_[at - dropped_];
     if (!tried.answer(body, out)) {
       seen = at;
       return out;
     }
-    Store next = states_.back();
-    if (next.answer(body, out)) {
-      states_.push_back(std::move(next));
-      if (states_.size() > kStates) {
-        states_.pop_front();
-        ++dropped_;
-      }
+    if (store_.answer(body, out)) {
+      changes_.push_back({.key = key, .before = std::move(current)});
+      if (changes_.size() == kStates) changes_.pop_front();
+      ++newest_;
     }
-    seen = dropped_ + states_.size() - 1;
+    seen = newest_;
     return out;
   }
 
  private:
-  static constexpr std::size_t kStates = 32;
-  std::deque<Store> states_{Store{}};
-  std::uint64_t dropped_ = 0;  // states, so far
+  struct Change {
+    Json key{};
+    Store before{};  // only that key
+  };
+  static constexpr std::size_t kStates = 32;  // the newest one, and those that can still be read
+  Store store_;
+  std::uint64_t newest_ = 0;  // the number of that state
+  std::deque<Change> changes_;
   std::map<std::string, std::uint64_t> seen_;
 };
 

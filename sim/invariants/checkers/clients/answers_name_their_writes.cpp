@@ -28,8 +28,9 @@ class AnswersNameTheirWrites final : public Invariant {
         read.result == ResultKind::value ? quoted(read.value) : std::string("NOT FOUND");
     report(event, {.node = server,
                    .key = read.key,
-                   .says = read_text(read) + " returned " + found + " and attributed it to " +
-                           seen_text(read.observed, world) + ", but " + answer->wrong,
+                   .says = read_text(read) + " returned " + found + " and named " +
+                           (read.observed.empty() ? "no write" : seen_text(read.observed, world)) +
+                           " as its source" + ", but " + answer->wrong,
                    .evidence = evidence.lines(),
                    .code = answer->code,
                    .fields = Details().read(read).take()});

@@ -263,7 +263,8 @@ class Linearizable final : public Invariant {
     "conflicting operations.",
     {.example = "replicate: raft\ncheck: [linearizable]",
      .blind_spot = "anomalies that span several keys, direct reads, or a lost write whose key is "
-                   "never read again"},
+                   "never read again",
+     .rank = Rank::core},
     false,
     {param_spec("memory", ParamType::size, "128MiB", "memory limit of the search for each key")},
     {.keeps_history = true, .is_main = true});

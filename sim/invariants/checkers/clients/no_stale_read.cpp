@@ -60,7 +60,8 @@ class NoStaleRead final : public Invariant {
                 "client: { write: quorum, read: quorum }\n"
                 "check: [no-stale-read]",
      .blind_spot = "stale reads through a coordinator at levels that do not overlap, such as one "
-                   "and one; bounded-staleness checks those"},
+                   "and one; bounded-staleness checks those",
+     .rank = Rank::core},
     false, {}, {.is_main = true});
 
 }  // namespace

@@ -206,7 +206,8 @@ class NoStaleReadAfterRepair final : public Invariant {
                 "  - { after: 30s, read: { key: key-1, via: node-3, direct: true } }\n"
                 "check: [no-stale-read-after-repair]",
      .blind_spot = "stale reads before the repair completes, or missed writes that were made after "
-                   "it began"},
+                   "it began",
+     .rank = Rank::core},
     false, {}, {.is_main = true, .reads_claims = true});
 
 }  // namespace

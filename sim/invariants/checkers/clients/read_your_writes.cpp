@@ -25,7 +25,8 @@ class ReadYourWrites final : public SessionReads {
                 "client: { write: quorum, read: quorum }\n"
                 "check: [read-your-writes]",
      .blind_spot = "reads that miss the writes of another session, including the same client's "
-                   "writes before a timeout"},
+                   "writes before a timeout",
+     .rank = Rank::core},
     false, {}, {.yields_to_expected = true});
 
 }  // namespace

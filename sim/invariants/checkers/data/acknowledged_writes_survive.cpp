@@ -92,7 +92,8 @@ class AcknowledgedWritesSurvive final : public ReplicaInvariant {
                 "check: [acknowledged-writes-survive]",
      .blind_spot = "a write that loses to a concurrent one. Nor does it see stale reads or missing "
                    "copies: one live owner with the write is enough. Add no-stale-read and "
-                   "durable-copies for those"},
+                   "durable-copies for those",
+     .rank = Rank::core},
     true, {}, {.finds_lost_writes = true, .reads_replicas = true, .is_main = true});
 
 }  // namespace

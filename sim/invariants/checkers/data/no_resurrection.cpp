@@ -118,7 +118,8 @@ class NoResurrection final : public Invariant {
                 "  - { read: key-1 }\n"
                 "check: [no-resurrection]",
      .blind_spot = "an old value on a replica that missed the delete, until a read returns it or "
-                   "it reaches a store that applied the delete"},
+                   "it reaches a store that applied the delete",
+     .rank = Rank::core},
     false, {}, {.is_main = true});
 
 }  // namespace

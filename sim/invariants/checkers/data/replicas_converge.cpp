@@ -353,7 +353,8 @@ class ReplicasConverge final : public ReplicaInvariant {
     {.example = "versions: hlc\n"
                 "sync: merkle\n"
                 "check: [replicas-converge]",
-     .blind_spot = "replicas that differed only during the run, or that are down at its end"},
+     .blind_spot = "replicas that differed only during the run, or that are down at its end",
+     .rank = Rank::core},
     true, {}, {.reads_replicas = true, .is_main = true});
 
 }  // namespace

@@ -448,7 +448,8 @@ class MajorityServes final : public Invariant, private ClientWatcher {
                 "check: [majority-serves]",
      .blind_spot = "outages under a partial partition or a gray failure, such as `loss` or "
                    "`slow-disk`, unless that is confined to a minority and `within` is given; nor "
-                   "a client that starves while others are served"},
+                   "a client that starves while others are served",
+     .rank = Rank::core},
     true,
     {param_spec("within", ParamType::duration, "0s",
                 "how long service may take to resume; 0s means a bound that follows from the "

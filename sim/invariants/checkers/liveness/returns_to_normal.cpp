@@ -240,7 +240,8 @@ class ReturnsToNormal final : public Invariant {
                 "  - { crash: node-3, for: 30s }\n"
                 "check: [returns-to-normal]",
      .blind_spot = "harm that ends within `within`, that needs more load than the probe, or that "
-                   "affects less than a fifth of the operations"},
+                   "affects less than a fifth of the operations",
+     .rank = Rank::core},
     true,
     {param_spec("factor", ParamType::integer, "10",
                 "how many times worse than the first probe the later ones may be"),

@@ -343,7 +343,7 @@ TEST_CASE("an interrupt keeps the finished parts and nothing of the others" *
 }
 
 TEST_CASE("explain knows names, and refuses what it cannot use") {
-  check_says(test::rejoin({"explain", "checked-by"}).out, {"judged-by: ", "standard name"});
+  check_says(test::rejoin({"explain", "judged-by"}).out, {"checked-by: your own checker"});
   check_says(test::rejoin({"explain", "crash"}).out, {"Listed under faults", "crash: "});
   CHECK(explained({"t0-t5", "--reseeds", "0", "--failure",
                    "replicas_converge"})["failure"]["name"] == "replicas-converge");

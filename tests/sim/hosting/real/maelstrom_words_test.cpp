@@ -1,6 +1,7 @@
 // Maelstrom's requests and replies for steps without a model, and its services.
 #include <doctest/doctest.h>
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -152,6 +153,31 @@ TEST_CASE("seq-kv shows others the past, and nobody goes back in it") {
     seen.insert(value);
   }
   CHECK(*seen.begin() < 30);
+}
+
+TEST_CASE("seq-kv answers a read from whichever of its last 32 states is drawn") {
+  constexpr int kKeys = 7;
+  const auto service = make_service("seq-kv");
+  std::vector<std::map<int, int>> states(1);
+  for (int value = 1; value <= 60; ++value) {
+    const int written = value * value % kKeys;
+    const Json write = {{"type", "write"}, {"key", written}, {"value", value}};
+    (void)service->answer("writer", write, [](std::uint64_t bound) { return bound - 1; });
+    states.push_back(states.back());
+    states.back()[written] = value;
+    const std::size_t kept = std::min<std::size_t>(states.size(), 32);
+    for (std::size_t age = 0; age < kept * kKeys; ++age) {
+      const int key = static_cast<int>(age % kKeys);
+      const auto draw = [&](std::uint64_t bound) {
+        CHECK(bound == kept);
+        return bound - 1 - age / kKeys;
+      };
+      const std::string reader = std::to_string(value) + "/" + std::to_string(age);
+      const Json answer = service->answer(reader, {{"type", "read"}, {"key", key}}, draw);
+      const auto& state = states[states.size() - 1 - age / kKeys];
+      CHECK(answer.value("value", 0) == (state.contains(key) ? state.at(key) : 0));
+    }
+  }
 }
 
 TEST_CASE("seq-kv may answer a cas that changes nothing from the past") {

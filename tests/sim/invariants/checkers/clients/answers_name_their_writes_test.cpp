@@ -48,8 +48,8 @@ TEST_CASE("answers-name-their-writes rejects an old value under the name of a ne
   for (const Violation& each : story.violations()) says[each.invariant] = each.says;
   CHECK(says.size() == 4);
   CHECK(says[kName] ==
-        "a read of k at level quorum through node-1 returned \"v1.1\" and attributed it to "
-        "\"v1.2\" (client-1/2), but \"v1.1\" was written by client-1/1");
+        "a read of k at level quorum through node-1 returned \"v1.1\" and named "
+        "\"v1.2\" (client-1/2) as its source, but \"v1.1\" was written by client-1/1");
   CHECK(says["no-stale-read"].starts_with(
       "a read of k at level quorum through node-1 returned \"v1.1\" (client-1/1), but should have "
       "seen the write of \"v1.2\" (client-1/2)"));
@@ -60,17 +60,17 @@ TEST_CASE("answers-name-their-writes rejects a value of nobody, and of another k
   story.cluster().write(request(1, 1), "other").write(request(1, 2), "k");
   story.begin_read(request(2, 1), "k", 1).misname(request(2, 1), "v1.1", {request(1, 1)});
   check_says(story,
-             "a direct read of k at node-1 returned \"v1.1\" and attributed it to \"v1.1\" "
-             "(client-1/1), but no client wrote \"v1.1\" to k");
+             "a direct read of k at node-1 returned \"v1.1\" and named \"v1.1\" "
+             "(client-1/1) as its source, but no client wrote \"v1.1\" to k");
 }
 
-TEST_CASE("answers-name-their-writes rejects NOT FOUND and attributed it to a write") {
+TEST_CASE("answers-name-their-writes rejects a NOT FOUND that names a write") {
   Story story({kName});
   story.cluster().write(request(1, 1), "k").begin_read(request(2, 1), "k", 1);
   story.answer(request(2, 1), ResultKind::not_found, {request(1, 1)});
   check_says(story,
-             "a direct read of k at node-1 returned NOT FOUND and attributed it to \"v1.1\" "
-             "(client-1/1), but client-1/1 wrote \"v1.1\"");
+             "a direct read of k at node-1 returned NOT FOUND and named \"v1.1\" "
+             "(client-1/1) as its source, but client-1/1 wrote \"v1.1\"");
 }
 
 TEST_CASE("answers-name-their-writes adds up what a counter shows") {
@@ -84,8 +84,8 @@ TEST_CASE("answers-name-their-writes adds up what a counter shows") {
   CHECK(story.violations().empty());
   read(story, 4, "2", {request(1, 2)});
   check_says(story,
-             "a read of k at level quorum through node-1 returned \"2\" and attributed it to \"3\" "
-             "(client-1/2), but these updates do not add up to \"2\"");
+             "a read of k at level quorum through node-1 returned \"2\" and named \"3\" "
+             "(client-1/2) as its source, but these updates do not add up to \"2\"");
 }
 
 TEST_CASE("answers-name-their-writes finds the elements of a set among the additions named") {
@@ -99,8 +99,9 @@ TEST_CASE("answers-name-their-writes finds the elements of a set among the addit
   CHECK(story.violations().empty());
   read(story, 4, "a, b", {request(2, 1), request(1, 1), request(1, 2)});
   check_says(story,
-             "a read of k at level quorum through node-1 returned \"a, b\" and attributed it to "
-             "\"c\" (client-2/1), \"a, b\" (client-1/1) and \"c\" (client-1/2), but these updates "
+             "a read of k at level quorum through node-1 returned \"a, b\" and named "
+             "\"c\" (client-2/1), \"a, b\" (client-1/1) and \"c\" (client-1/2) as its source, but "
+             "these updates "
              "do not add up to \"a, b\"");
 }
 

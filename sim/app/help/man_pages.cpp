@@ -1,7 +1,7 @@
 #include <map>
 
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/help.hpp"
+#include "sim/app/help/help.hpp"
 
 namespace rejoin::app {
 
@@ -95,7 +95,7 @@ std::string program_manual() {
     out += item(bold(each.name), std::string(each.summary) + ".");
     all.exits.insert(each.exits.begin(), each.exits.end());
     all.paths.insert(all.paths.end(), each.paths.begin(), each.paths.end());
-    if (each.name != "run" && each.name != "compare") continue;
+    if (each.name != "run" && each.name != "fuzz" && each.name != "compare") continue;
     all.examples.insert(all.examples.end(), each.examples.begin(), each.examples.end());
   }
   return out + manual_tail(all);
@@ -107,7 +107,10 @@ std::string command_manual(const CommandSpec& command) {
       text_line(std::string(command.summary) + ". " + std::string(command.details));
   const Flags flags = command.flags();
   if (!flags.empty()) out += ".SH OPTIONS\n";
-  for (const Flag& flag : flags) out += flag_item(flag);
+  for (const auto& [group, members] : by_group(flags)) {
+    if (group != FlagGroup::common) out += ".SS " + std::string(title_of(group)) + "\n";
+    for (const Flag& flag : members) out += flag_item(flag);
+  }
   return out + manual_tail(command);
 }
 

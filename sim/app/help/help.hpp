@@ -8,8 +8,7 @@
 namespace rejoin::app {
 
 inline constexpr std::string_view kProgramSummary =
-    "rejoin runs a simulated cluster through failures, checks what it served and lost, and "
-    "measures the cost of repair";
+    "rejoin runs a simulated cluster through failures, and checks what clients see";
 
 [[nodiscard]] std::string program_help();
 [[nodiscard]] std::string command_help(const CommandSpec& command);
