@@ -96,7 +96,13 @@ std::vector<std::string> brief_omission_sentences(const VerdictScope& scope,
       out.push_back(words::sentence(names(group), reason));
     }
   }
-  if (!by_chance.empty()) out.push_back(words::sentence(names(by_chance), why));
+  if (by_chance.empty()) return out;
+  // More seeds are poor advice if a setting stands in the way.
+  for (const auto& [code, omission] : by_chance.front()->omissions) {
+    if (omission.cause == Omission::Cause::settings)
+      why = "for lack of an opportunity, and in some runs " + words::reason_text(omission);
+  }
+  out.push_back(words::sentence(names(by_chance), why));
   return out;
 }
 

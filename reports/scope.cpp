@@ -1,5 +1,8 @@
 #include "reports/scope.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "model/run_record.hpp"
 #include "model/text/listing.hpp"
 #include "reports/requests.hpp"
@@ -54,18 +57,23 @@ std::vector<std::string> ScopeReport::gaps(Detail detail) const {
   for (const auto& [kind, gap] : scope.uncovered)
     append_item(anomalies, anomaly_text(kind, gap.count) + in_seeds(gap));
   if (!anomalies.empty()) out.push_back("Not covered by any check: " + anomalies + ".");
-  std::map<std::string, std::string> by_reason;
-  for (const auto& [name, gap] : scope.withdrawn)
-    append_item(
-        by_reason[in_seeds(gap) + (gap.runs > 1 ? " (in the first, " : " (") + gap.why + ")."],
-        name);
+  const auto title_of = [checked = names_checked(*this)](const std::vector<std::string>& names) {
+    return std::ranges::find_first_of(names, checked) == names.end() ? "Not checked: "
+                                                                     : "Not fully checked: ";
+  };
+  std::map<std::string, std::vector<std::string>> by_reason;
+  for (const auto& [name, gap] : scope.withdrawn) {
+    by_reason[in_seeds(gap) + (gap.runs > 1 ? " (in the first, " : " (") + gap.why + ")."]
+        .push_back(name);
+  }
   if (detail == Detail::names && !std::exchange(by_reason, {}).empty()) {
     constexpr std::size_t kNamesMax = 2;
     std::vector<std::string> names;
     for (const auto& [name, gap] : scope.withdrawn) names.push_back(name);
-    out.push_back("Not checked: " + first_items(names, kNamesMax) + " (-v says why).");
+    out.push_back(title_of(names) + first_items(names, kNamesMax) + " (-v says why).");
   }
-  for (const auto& [reason, names] : by_reason) out.push_back("Not checked: " + names + reason);
+  for (const auto& [reason, names] : by_reason)
+    out.push_back(title_of(names) + join(names) + reason);
   std::string excuses;
   for (const auto& [code, gap] : scope.excused) {
     append_item(excuses,

@@ -74,7 +74,7 @@ std::vector<Cell> step_cells(const RunRecord& record, const Transition& step) {
     return read.stale && read.operation.label == step.label;
   });
   std::string what = step.what;
-  if (step.lost_writes != 0) what += "; lost: " + counted(step.lost_writes, "key");
+  if (step.lost_writes != 0) what += "; lost so far: " + counted(step.lost_writes, "key");
   if (step.unavailable_writes != 0)
     what += "; unavailable: " + counted(step.unavailable_writes, "key");
   // The JSON keeps the released label.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <utility>
 
 #include "model/check.hpp"
@@ -99,12 +100,23 @@ std::size_t fitting_columns(const std::vector<std::size_t>& widths, std::size_t 
   return count;
 }
 
-// The first column, and those from `first` up to `end`.
-Table columns_between(const Table& table, std::size_t first, std::size_t end) {
-  const auto part = [first, end](const auto& all) {
+// The fewest leading columns that tell all rows apart, or one if that takes more than `most`.
+std::size_t key_columns(const Table& table, std::size_t most) {
+  std::vector<std::string> keys(table.rows.size());
+  for (std::size_t c = 0; c < most; ++c) {
+    for (std::size_t r = 0; r < keys.size(); ++r) keys[r] += table.rows[r][c].text + '\n';
+    if (std::set(keys.begin(), keys.end()).size() == keys.size()) return c + 1;
+  }
+  return 1;
+}
+
+// The first `keys` columns, and those from `first` up to `end`.
+Table columns_between(const Table& table, std::size_t keys, std::size_t first, std::size_t end) {
+  const auto part = [keys, first, end](const auto& all) {
     auto out = all;
     out.erase(out.begin() + static_cast<std::ptrdiff_t>(end), out.end());
-    out.erase(out.begin() + 1, out.begin() + static_cast<std::ptrdiff_t>(first));
+    out.erase(out.begin() + static_cast<std::ptrdiff_t>(keys),
+              out.begin() + static_cast<std::ptrdiff_t>(first));
     return out;
   };
   Table out{.columns = part(table.columns)};
@@ -249,10 +261,11 @@ void Page::table(const Table& raw) {
   if (const std::size_t fitting = fitting_columns(widths, width_);
       titled && fitting < widths.size()) {
     // Parts of similar size are easier to read than a full one and a single column.
-    const std::size_t end = std::min(fitting, widths.size() / 2 + 1);
-    this->table(columns_between(raw, 1, end));
+    const std::size_t keys = key_columns(table, fitting - 1);
+    const std::size_t end = std::min(fitting, (widths.size() + keys + 1) / 2);
+    this->table(columns_between(raw, keys, keys, end));
     blank();
-    return this->table(columns_between(raw, end, widths.size()));
+    return this->table(columns_between(raw, keys, end, widths.size()));
   }
   if (titled) row(titles, table, widths);
   for (const auto& cells : table.rows) row(cells, table, widths);

@@ -50,7 +50,7 @@ class Page {
   // A label, and its text in a column beside it. Commands and paths stay whole.
   void field(std::string_view label, std::string_view text);
   // Indented by two; titles that are all empty make no line. Columns that do not fit continue in
-  // another table below, which repeats the first column.
+  // another table below, which repeats the columns that identify a row.
   void table(const Table& table);
   void blank();
 

@@ -88,6 +88,10 @@ class FlagParser {
     const Flag* const format = find_flag(args_.flags(), "--format");
     if (format != nullptr && std::ranges::count(format->choices, value) != 0)
       return "did you mean `--format " + value + "`?";
+    if (const Flag* const out = find_flag(args_.flags(), "--out");
+        out != nullptr && (value == "junit" || value == "html" || value == "sarif") &&
+        out->help.find(value) != std::string::npos)
+      return "did you mean `--out " + value + "=FILE`?";
     Words known = {"--help"};
     Words common;
     for (const Flag& flag : args_.flags()) {

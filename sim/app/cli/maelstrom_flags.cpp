@@ -240,10 +240,9 @@ bool names_nodes(const Args& args) {
   return find_flag(args.flags(), "--nodes")->group == FlagGroup::maelstrom && args.has("--nodes");
 }
 
-// Returns the number of nodes. As in Maelstrom, --node-count overrides --nodes.
+// Returns the number of nodes.
 std::uint64_t read_nodes(Args& args, Selection& selection) {
-  if (args.has("--node-count") || !names_nodes(args))
-    return args.number("--node-count", 1, kNodesMax);
+  if (!names_nodes(args)) return args.number("--node-count", 1, kNodesMax);
   const Words names = args.list("--nodes");
   const std::size_t first = !names.empty() && names.front() == "n0" ? 0 : 1;
   bool is_valid = !names.empty() && names.size() <= kNodesMax;
@@ -254,6 +253,8 @@ std::uint64_t read_nodes(Args& args, Selection& selection) {
                 "consecutive names from n0 or n1, as in n1,n2,n3; or use --node-count");
     return 1;
   }
+  if (args.has("--node-count") && args.number("--node-count", 1, kNodesMax) != names.size())
+    args.fail("--node-count differs from the number of --nodes", "give only one of these flags");
   if (first == 1)
     selection.overrides.push_back({.path = "cluster.system.first-node", .value = "1"});
   return names.size();

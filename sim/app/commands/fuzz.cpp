@@ -321,6 +321,12 @@ ExitStatus execute(const FuzzCommand& command) {
   const Interruptible interruptible;
   ExitStatus status = ExitStatus::as_expected;
   std::vector<CampaignRecord> records;
+  // A search's PASS must not come before the FAIL of a regression file, so its report waits.
+  std::string delayed;
+  const auto show = [&](const std::string& text) {
+    if (regressions->empty()) return print(text);
+    delayed += text;
+  };
   for (Search& search : *searches) {
     auto searched = run_search(command, search, outputs);
     if (!searched) {
@@ -333,11 +339,11 @@ ExitStatus execute(const FuzzCommand& command) {
       // A report for machines may be empty when nothing failed: a person wants to hear that, too.
       print_error(reports::campaign_verdict(result.record, {.width = report_width()}));
     } else if (command.verbose) {
-      if (!records.empty()) print("\n");
-      print(reports::campaign_text(result.record,
-                                   {.colour = wants_colour(), .width = report_width()}));
+      if (!records.empty()) show("\n");
+      show(reports::campaign_text(result.record,
+                                  {.colour = wants_colour(), .width = report_width()}));
     } else {
-      print(reports::campaign_summary(
+      show(reports::campaign_summary(
           result.record,
           {.colour = wants_colour(), .width = report_width(), .files = searches->size()}));
     }
@@ -347,6 +353,7 @@ ExitStatus execute(const FuzzCommand& command) {
     if (result.interrupted) status = ExitStatus::interrupted;
     if (result.interrupted || outputs.failure()) break;
   }
+  std::size_t passed = 0;
   for (const Job& job : *regressions) {
     if (status == ExitStatus::interrupted) {
       skip_regression(job, records.front());
@@ -363,6 +370,7 @@ ExitStatus execute(const FuzzCommand& command) {
     for (const std::string& each :
          reports::omission_sentences(record.scope.requests, &RequestOutcome::is_ruled_out))
       print_error(escape_line(job.file + ": " + each) + "\n");
+    if (verdict_of(record) == "pass" && !record.interrupted) ++passed;
     if (!failed(record)) continue;
     status = std::max(status, ExitStatus::not_as_expected);
     std::string line =
@@ -372,6 +380,10 @@ ExitStatus execute(const FuzzCommand& command) {
         "\n";
     if (!record.groups.empty()) line += indented_cause(record.groups.front().cause);
     outputs.takes_standard_output() ? print_error(line) : print_wrapped(line);
+  }
+  if (!delayed.empty()) {
+    print(delayed + "Regression files: " + std::to_string(passed) + " of " +
+          std::to_string(regressions->size()) + " passed.\n");
   }
   outputs.write(kFormats, records);
   const char* const summary = std::getenv("GITHUB_STEP_SUMMARY");

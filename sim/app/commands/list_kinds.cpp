@@ -346,6 +346,7 @@ void put_entry(reports::Page& page, const ListEntry& entry) {
 
 bool is_called(const ListEntry& entry, std::string_view name) {
   return normal_name(entry.name) == normal_name(name) ||
+         entry.name.starts_with(std::string(name) + '(') ||  // a selector with its argument
          normal_name(entry.name) == normal_name(std::string(name) + "_ns") ||
          entry.name == sim::standard_name("", name) ||
          same_name(entry.name, sim::standard_name("check", name));

@@ -1,11 +1,13 @@
 #include "sim/app/help/topics.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <span>
 
 #include "model/check.hpp"
 #include "model/text/listing.hpp"
 #include "model/text/strings.hpp"
+#include "model/text/synonyms.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/list.hpp"
 #include "sim/app/help/markdown.hpp"
@@ -103,6 +105,7 @@ Blocks fields_within(const std::string& path) {
 
 // `limits.settle-quiet`, or `settle-quiet` wherever it occurs.
 Blocks field_blocks(const std::string& path, bool with_row) {
+  if (path.empty() || path.ends_with('.')) return {};
   const std::size_t dot = path.rfind('.');
   const std::string parent = dot == path.npos ? "" : path.substr(0, dot);
   const std::string key = sim::standard_name(parent, path.substr(dot + 1));
@@ -144,6 +147,16 @@ Words links_of(const ManualPage& page) {
   return out;
 }
 
+// The names of all plugins and top-level fields.
+Words listed_words() {
+  Words out;
+  for (const ListKind& kind : list_kinds()) {
+    if (kind.entries == nullptr) continue;
+    for (const ListEntry& entry : kind.entries()) out.push_back(entry.name);
+  }
+  return out;
+}
+
 // `guides/ci`, `ci` or `store`; also as a file's name, as messages and links give it.
 std::vector<const ManualPage*> pages_called(std::string name) {
   name = replaced(std::move(name), "sim/manual/", "");
@@ -173,8 +186,15 @@ std::string definition_of(const std::string& word) {
   Words parts = {text_of(verdict_blocks(word), {std::string(kVerdictsPage)}), meanings,
                  text_of(field_blocks(word, /*with_row=*/meanings.empty()))};
   std::erase(parts, "");
-  // The parameter of a plugin, as in `cluster.system.program.ready`.
+  // A word of another tool may also be the name of some nested field.
+  if (const std::string ours = synonym_among(word, listed_words()); !ours.empty() && !parts.empty())
+    parts.push_back("See also: rejoin help " + ours + "\n");
   if (const Words path = split_at(word, "."); parts.empty() && path.size() > 1) {
+    // A plugin, as in `nemesis.faults.crash`.
+    if (!field_blocks(path.front(), true).empty() &&
+        std::ranges::count(listed_words(), path.back()) != 0)
+      return meanings_of(path.back());
+    // The parameter of a plugin, as in `cluster.system.program.ready`.
     const auto has_it = [&path](const ListEntry& entry) {
       return is_called(entry, path[path.size() - 2]) &&
              std::ranges::any_of(entry.params, [&path](const ParamSpec& each) {
@@ -191,6 +211,7 @@ std::string definition_of(const std::string& word) {
 
 std::string topic_text(const std::string& topic) {
   using namespace help_topics;
+  if (trimmed(topic, " .#").empty()) return "";
   const std::size_t hash = topic.find('#');
   const auto called = pages_called(topic.substr(0, hash));
   if (hash != topic.npos)
@@ -225,10 +246,7 @@ std::string topic_hint(const std::string& topic) {
   using namespace help_topics;
   constexpr std::size_t kPagesMax = 6;
   Words known = names_of(listed_commands());
-  for (const ListKind& kind : list_kinds()) {
-    if (kind.entries == nullptr) continue;
-    for (const ListEntry& entry : kind.entries()) known.push_back(entry.name);
-  }
+  std::ranges::move(listed_words(), std::back_inserter(known));
   Words mentions;
   for (const ManualPage& page : pages()) {
     known.insert(known.end(), {page.stem(), page.path});

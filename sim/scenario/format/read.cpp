@@ -73,9 +73,10 @@ const Form<Schedule> ScheduleReader::kFile = {
     with_example(member<&Schedule::about>("about", "text",
                                           "Description for reports (default: the top comment)"),
                  "about: A replica misses writes while it is down."),
-    with_example(
-        {"extends", "string", "File to build on, relative to this one, or builtin:seed/t0-t5.yaml"},
-        "extends: builtin:seed/t0-t5.yaml"),
+    with_example({"extends", "string",
+                  "File to build on, relative to this one, or builtin:seed/t0-t5.yaml. Its steps "
+                  "remain, and a step with the same label changes one"},
+                 "extends: builtin:seed/t0-t5.yaml"),
     with_example(
         {"trials", "count", "Number of runs, with consecutive seeds from `seed` (default: 1)",
          [](Self& self, const Entry& entry, Schedule&) {

@@ -91,6 +91,7 @@ class Help(Case):
                             ("limits.patience", "`step-timeout`"), ("nemesis", "`lasting`"),
                             ("timeline.delete.keys", "`keys`"), ("cluster.system.program.ready", "ready"),
                             ("vacuous", "proved nothing"), ("VACUOUS", "proved nothing"), ("crash", "nemesis: "),
+                            ("nemesis.faults.crash", "crash: "), ("kill", "rejoin help crash"), ("zone", "zone(a)"),
                             ("judged-by", "checked-by: "), ("faults", "Start with crash"), ("run", "Usage: rejoin run"),
                             ("premise-withdrawn", "premise-withdrawn"), ("commands#shared-flags", "--jobs")):
             self.assertIn(part, " ".join(self.piped(["help", topic]).split()).replace("clock-offset, ", ""), topic)
@@ -100,6 +101,7 @@ class Help(Case):
     def test_an_unknown_topic_gets_the_nearest_one_or_the_pages_that_mention_it(self):
         self.assertIn("did you mean `tutorial`?", self.piped("help tutoral", 2))
         self.assertIn("did you mean `limits.settle-quiet`?", self.piped("help limits.setle-quiet", 2))
+        self.assertIn("has no topic", self.piped("help .", 2))
         self.assertIn("these pages mention it: ", self.piped("help jenkins", 2))
 
 
@@ -132,12 +134,14 @@ class Lists(Case):
 class Guesses(Case):
     def test_other_tools_words_get_the_right_suggestion(self):
         for steps, rest, name in ((["kill: node-3"], "", "crash"), (["sleep: 5s"], "", "wait"),
+                                  (["delay: 5s"], "", "wait"),
                                   ([], "check: [no-data-loss]", "acknowledged-writes-survive"),
                                   ([], "invariants: [linearizable]", "check"),
                                   ([], "cluster: { replicas: 3 }", "replication"),
                                   ([], "nemesis: { faults: { kill: {} } }", "crash")):
             self.assertIn(f"did you mean `{name}`?", self.piped(["run", self.write(steps, rest)], 2))
         self.assertIn("did you mean `--format json`?", self.piped("run t0-t5 --json", 2))
+        self.assertIn("did you mean `--out junit=FILE`?", self.piped("fuzz t0-t5 --junit", 2))
         self.assertIn("did you mean `fuzz`?", self.piped("search", 2))
 
     def test_a_timed_wait_is_a_step_with_after(self):
@@ -179,7 +183,32 @@ class Guesses(Case):
         self.assertIn("try `rejoin compare which-sync`", self.piped("compare", 2))
 
 
+class FirstScreen(Case):
+    def test_a_failing_regression_comes_before_a_passing_search(self):
+        good = self.write([])
+        bad = self.write(["crash: node-3", "write: key-2", "restart: node-3"], "check: [replicas-converge]", "bad.yaml")
+        text = self.piped(f"fuzz {good} --runs 2 --regression {good} --regression {bad}", 1)
+        self.assertRegex(text, r"(?s)\AFAIL regression bad.yaml.*\nPASS mine.*\nRegression files: 1 of 2 passed")
+
+    def test_no_invariant_is_both_checked_and_not_checked(self):
+        text = " ".join(self.piped("run cases/session-write-order").split())
+        self.assertRegex(text, r"Checked: [^.]*merge-never-regresses.*Not fully checked: [^(]*merge-never-regresses")
+
+    def test_a_search_names_the_setting_that_keeps_faults_out(self):
+        steps = ["{ at: 10s, isolate: node-3, for: 43s }", "workload: { keys: key-1..key-3, for: 60s, think: 1s }"]
+        file = self.write(steps, "nemesis: { preset: network }\ncheck: [one-cluster]")
+        self.assertIn("the timeline already takes down", " ".join(self.piped(f"fuzz {file} --runs 3").split()))
+
+
 class Width(Case):
+    def test_each_part_of_a_split_table_names_its_candidates(self):
+        file = self.write(["{ label: down, crash: node-3, for: 5s }", "write: key-2"], """versions: timestamp
+candidates: { full-copy: rejoin-sync, trees: merkle }
+conditions: { timeline.down.for: [20s, 30s] }
+goal: { minimize: repair-bytes, require: { redundant-after: 1m } }""")
+        text = self.on_terminal(f"compare {file} --runs 2 --no-hazards")
+        self.assertEqual(len(re.findall(r"(?m)^  down +candidate ", text)), 2, text)
+
     def test_no_line_exceeds_the_terminal(self):
         commands = ["", "list", "list --all", "list -v", "list faults", "list scenarios --all", "help topics",
                     "help reference/scenario-fields", "validate everything", "run t0-t5", "run t0-t5 -v",
@@ -217,6 +246,7 @@ class Maelstrom(Case):
         self.assertRegex(sent, r"client-1 +to node-1: ")
         self.assertRegex(received, r"node-1 +from client-1: ")
         self.assertNotIn("handling", sent + received)
+        self.assertIn("differs", self.run_node("--nodes n1,n2 --node-count 1", 2).stderr)
         self.assertIn("consecutive", self.run_node("--nodes a,b", 2).stderr)
 
     def test_a_test_is_repeated(self):

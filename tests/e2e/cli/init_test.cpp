@@ -41,7 +41,7 @@ TEST_CASE("init fills in every template") {
     const test::Finished finished = test::rejoin({"init", "--lang", language, folder});
     CHECK(finished.status == 0);
     CHECK(finished.err.empty());
-    for (const char* const name : {"README.md", "scenario.yaml", "search.yaml", "schema.json",
+    for (const char* const name : {"README.md", "scenario.yaml", "base.yaml", "schema.json",
                                    ".gitignore", ".github/workflows/rejoin.yml"}) {
       const std::string text = text_of(fs::path(folder) / name);
       CHECK_MESSAGE(!text.empty(), name);

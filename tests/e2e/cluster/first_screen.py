@@ -28,7 +28,7 @@ class FirstScreen(Case):
         why = " ".join("".join(re.findall(r"(?m)^Why: .*\n?(?: .*\n?)*", head)).split())
         for step in re.findall(r"step ([\w-]+)", why):
             self.assertRegex(table, rf"(?m)^  {step} ")
-        self.assertLessEqual(len("".join(re.findall(r"(?m)^Not checked.*(?:\n .*)*", head)).splitlines()), 1)
+        self.assertLessEqual(len("".join(re.findall(r"(?m)^Not (?:fully )?checked.*(?:\n .*)*", head)).splitlines()), 1)
         return why, table
 
     def test_only_the_necessary_fault_is_named(self):

@@ -48,7 +48,7 @@ class Commands(Case):
                     is_summary = command[0] == "fuzz" and text is done.stdout
                     for name in *([] if is_summary else scope["checked"]), *scope["withdrawn"]:
                         self.assertTrue(name in text, (preset, name, text[:2000]))
-                    self.assertEqual("Not checked: " in text, bool(scope["withdrawn"]))
+                    self.assertEqual("Not checked: " in text or "Not fully checked: " in text, bool(scope["withdrawn"]))
                     self.assertEqual("Not covered by any check: " in text, bool(scope["uncovered"]))
             self.assertEqual(*scopes)
 

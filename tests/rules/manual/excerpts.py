@@ -5,6 +5,8 @@ changes to the wording. sim/manual/internals/contributing.md lists the selectors
 """
 
 import re
+from collections.abc import Sequence
+from itertools import takewhile
 
 GAP = "[...]"
 
@@ -45,17 +47,20 @@ def paragraphs(lines: list[str]) -> list[range]:
     return [paragraph for paragraph in between if paragraph]
 
 
-def select(lines: list[str], selector: str) -> range:
+def select(lines: list[str], selector: str) -> Sequence[int]:
     """The lines of one part. Raises ValueError if the output does not have that part."""
     if selector == "verdict":
         return statement(lines, 0)
     if selector == "summary":
         return paragraphs(lines)[0]
-    parsed = re.fullmatch(r"(paragraph )?/(.+)/", selector)
+    parsed = re.fullmatch(r"(paragraph |table )?/(.+)/", selector)
     if not parsed:
         raise ValueError(f"unknown selector {selector!r}")
     for number, line in enumerate(lines):
         if line and re.search(parsed[2], line):
+            if parsed[1] == "table ":  # a wide table continues in further paragraphs
+                parts = takewhile(lambda part: re.search(parsed[2], lines[number + part[0]]), paragraphs(lines[number:]))
+                return [number + n for part in parts for n in part]
             if parsed[1]:
                 return next(each for each in paragraphs(lines) if number in each)
             return statement(lines, number)

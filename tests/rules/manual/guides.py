@@ -27,7 +27,7 @@ HOST_DEPENDENT = {"clusters.md", "debug-servers.md", "eventual-store.md", "maels
 OUTPUT_LINES_MIN = 3
 TIMEOUT_SECONDS = 300
 INVALID_INPUT = 2
-PRINTS_A_FILE = re.compile(r"(cat|head|tail|grep) |rejoin validate .*--resolved")  # it must be copied whole
+PRINTS_A_FILE = re.compile(r"(.*&& )?(cat|head|tail|grep) |rejoin validate .*--resolved")  # it is copied whole
 CANNOT_TRACE = re.compile("may not be traced|cannot be handed over")
 
 
@@ -194,6 +194,10 @@ class Conventions(unittest.TestCase):
         self.assertEqual(
             excerpt(self.REPORT, "summary; paragraph /T0/"), [*self.REPORT.split("\n")[:8], GAP]
         )
+
+    def test_a_table_includes_its_further_parts(self) -> None:
+        parts = ["  name  a", "  x     1", "", "  name  b", "  x     2"]
+        self.assertEqual(excerpt("\n".join(["PASS", "", *parts, "", "Next"]), "table /^  name/"), [GAP, *parts, GAP])
 
     def test_a_selector_that_matches_nothing_is_an_error(self) -> None:
         for show in ("/^Cause/", "sumary"):

@@ -129,7 +129,9 @@ class SequentialStore final : public Service {
       seen = at;
       return out;
     }
-    if (store_.answer(body, out)) {
+    // A write of an equal value changes nothing, not even the spelling of a number.
+    if (Store(current).answer(body, out)) {
+      store_.answer(body, out);
       changes_.push_back({.key = key, .before = std::move(current)});
       if (changes_.size() == kStates) changes_.pop_front();
       ++newest_;

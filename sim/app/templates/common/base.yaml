@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=schema.json
-# The workload and the faults of scenario.yaml. `rejoin help FIELD` explains any field.
+# The workload and the faults that scenario.yaml extends; run that file, not this one.
+# `rejoin help FIELD` explains any field.
 format: 1
 
 # With uneven delays, a write reaches some replicas long before the others.
