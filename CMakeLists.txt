@@ -101,9 +101,13 @@ set(REJOIN_CORE ${REJOIN_SIMULATOR} rejoin_protocols)
 rejoin_merge(rejoin_simulator rejoin_history rejoin_kernel rejoin_distributions rejoin_faults
   rejoin_invariants rejoin_systems rejoin_run NEEDS rejoin_protocols)
 if(NOT REJOIN_CORE_ONLY)
-  rejoin_merge(rejoin_commands rejoin_explore rejoin_reports rejoin_app NEEDS rejoin_guard rejoin_inputs
+  set(inputs rejoin_os rejoin_hosting rejoin_scenario)
+  if(REJOIN_MERGE AND NOT CMAKE_BUILD_TYPE STREQUAL Release)  # which optimizes only some of these
+    rejoin_merge(rejoin_inputs ${inputs})
+    set(inputs rejoin_inputs)
+  endif()
+  rejoin_merge(rejoin_commands rejoin_explore rejoin_reports rejoin_app NEEDS rejoin_guard ${inputs}
     rejoin_serve)
-  rejoin_merge(rejoin_inputs rejoin_os rejoin_hosting rejoin_scenario)
   rejoin_library(rejoin_serve STATIC sim/serve ${fmt})
 endif()
 rejoin_library(rejoin_model STATIC model)
@@ -134,6 +138,9 @@ if(NOT REJOIN_CORE_ONLY)
   if(REJOIN_OPTIMIZE_CORE AND CMAKE_BUILD_TYPE STREQUAL Quick AND NOT REJOIN_SANITIZE)
     rejoin_optimize(${REJOIN_CORE} rejoin_allocator)
     rejoin_optimize(rejoin_protocols_hunt)
+  elseif(CMAKE_BUILD_TYPE STREQUAL Release)
+    # A search spends only a few percent of its instructions in these.
+    rejoin_compile_quickly(rejoin_app rejoin_explore rejoin_reports rejoin_scenario)
   endif()
   include(scenarios/systems/libraft/libraft.cmake)
   include(sim/install/install.cmake)

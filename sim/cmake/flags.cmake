@@ -7,23 +7,27 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
+# Code that need not be fast gets -Og, which compiles as fast as -O0 because it emits fewer functions.
+# xxHash 0.8.3 forces inlining that g++ cannot do at -Og.
+set(REJOIN_COLD_FLAGS -Og -DXXH_NO_INLINE_HINTS=1)
 # Assertions of libraries stay on in release; ours (CHECK_THAT) always are.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
-# The build of ./dev run and ./dev test. -Og compiles as fast as -O0, because it emits fewer functions.
-# xxHash 0.8.3 forces inlining that g++ cannot do at -Og.
-set(CMAKE_CXX_FLAGS_QUICK "-Og -DXXH_NO_INLINE_HINTS=1")
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # Faster still without garbage collection below 2 GB, and without tracking where objects die.
-  string(APPEND CMAKE_CXX_FLAGS_QUICK
-    " --param ggc-min-heapsize=2000000 -fstack-reuse=none -fno-lifetime-dse")
+  list(APPEND REJOIN_COLD_FLAGS --param ggc-min-heapsize=2000000 -fstack-reuse=none -fno-lifetime-dse)
   # These passes take time, and barely speed up code compiled at -Og.
   set(REJOIN_SKIPPED_PASSES combine-stack-adjustments compare-elim cprop-registers forward-propagate
     ipa-reference reorder-blocks shrink-wrap split-wide-types thread-jumps tree-fre tree-loop-optimize
     tree-sink tree-slsr)
   foreach(pass IN LISTS REJOIN_SKIPPED_PASSES)
-    string(APPEND CMAKE_CXX_FLAGS_QUICK " -fno-${pass}")
+    list(APPEND REJOIN_COLD_FLAGS -fno-${pass})
   endforeach()
+  # At -O2, these passes barely speed up a run either.
+  string(APPEND CMAKE_CXX_FLAGS_RELEASE " --param ggc-min-heapsize=2000000 -fno-schedule-insns2"
+    " -fno-gcse -fno-rerun-cse-after-loop -fno-ipa-icf -fno-ipa-cp -fno-tree-loop-vectorize")
 endif()
+# The build of ./dev run and ./dev test.
+list(JOIN REJOIN_COLD_FLAGS " " CMAKE_CXX_FLAGS_QUICK)
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
@@ -42,9 +46,9 @@ target_compile_options(rejoin_flags INTERFACE
   # A file that is compiled with its neighbours is included, and may yet keep types to itself.
   $<$<AND:$<BOOL:${REJOIN_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
 
-# Looking for warnings costs compile time, so a user's quick build does it only in edited files.
+# Looking for warnings costs compile time, so a user's build does it only in edited files.
 set(REJOIN_WARNINGS -Wall -Wextra -Wshadow -Wconversion)
-if(REJOIN_WERROR OR NOT CMAKE_BUILD_TYPE STREQUAL Quick)
+if(REJOIN_WERROR OR NOT CMAKE_BUILD_TYPE MATCHES "^(Quick|Release)$")
   target_compile_options(rejoin_flags INTERFACE ${REJOIN_WARNINGS})
 endif()
 if(REJOIN_WERROR)

@@ -1,6 +1,6 @@
 # Merges several libraries into one translation unit, so that they instantiate shared templates once.
 # This saves processor time, but needs more memory and cannot keep many cores busy. By default, it
-# therefore applies only to a quick build on a machine with few cores and enough memory.
+# therefore applies only to a quick or release build on a machine with few cores and enough memory.
 include(ProcessorCount)
 ProcessorCount(cores)
 cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
@@ -15,7 +15,7 @@ if(EXISTS /sys/fs/cgroup/memory.max)  # a container may have less
 endif()
 math(EXPR needed_mib "${cores} * 7000")
 set(suitable OFF)
-if(CMAKE_BUILD_TYPE STREQUAL Quick AND REJOIN_UNITY AND NOT REJOIN_STATIC
+if(CMAKE_BUILD_TYPE MATCHES "^(Quick|Release)$" AND REJOIN_UNITY AND NOT REJOIN_STATIC
     AND cores LESS_EQUAL 3 AND memory_mib GREATER needed_mib)
   set(suitable ON)
 endif()

@@ -79,6 +79,19 @@ function(rejoin_optimize)
   endforeach()
 endfunction()
 
+# rejoin_compile_quickly(LIBRARY...): compiles these libraries of a release build like a quick build.
+function(rejoin_compile_quickly)
+  list(JOIN REJOIN_COLD_FLAGS " " flags)
+  foreach(library IN LISTS ARGN)
+    get_target_property(replacement ${library} REJOIN_REPLACED_BY)
+    if(replacement)
+      list(GET replacement 0 library)
+    endif()
+    target_compile_options(${library} PRIVATE "SHELL:${flags}")
+    set_target_properties(${library} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)  # they are for -O2
+  endforeach()
+endfunction()
+
 # rejoin_program(NAME PROTOCOL_LIBRARY): the command-line program, with those protocols.
 function(rejoin_program name protocols)
   add_executable(${name} sim/app/main.cpp)
