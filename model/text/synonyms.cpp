@@ -47,6 +47,8 @@ constexpr Synonyms kSynonyms[] = {
     {"check", "invariants assert assertions checker checkers"},
     {"nemesis", "chaos faults"},
     {"replication", "replicas replication-factor rf"},
+    {"tombstones", "gc-grace gc-grace-seconds"},
+    {"grace", "gc-grace gc-grace-seconds"},
     {"replicate", "failover acks"},
     {"nodes", "size servers"},
     {"for", "duration"},

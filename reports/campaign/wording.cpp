@@ -69,7 +69,7 @@ Problem problem_of(const CampaignRecord& record, const FailureGroup& group) {
                      {"saved", group.saved},
                      {"reproduce", group.reproduce},
                      {"seed", seed},
-                     {"commit", record.commit}});
+                     {"commit", record.commit.empty() ? "" : record.commit + " (of rejoin)"}});
 }
 
 Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {

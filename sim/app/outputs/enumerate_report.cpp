@@ -63,7 +63,7 @@ void put_failures(reports::Page& page, const sim::Space& space, const sim::Enume
     line("schedule", grouped(group.first + 1) +
                          (group.count == 1 ? "" : ", the first of " + grouped(group.count)));
     line("seed", std::to_string(space.origin().schedule.seed));
-    line("commit", build_commit());
+    line("commit", build_commit().empty() ? "" : build_commit() + " (of rejoin)");
   }
 }
 

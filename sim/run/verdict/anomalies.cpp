@@ -95,7 +95,9 @@ void Anomalies::add_to(RunRecord& record, const WriteTally& writes, bool has_rea
   if (is_reported([](const Violation& each) { return each.fields.contains("read"); })) return;
   add("stale_reads", stale_reads_);
   add("non_owner_reads", non_owner_reads_);
-  add("resurrections", resurrected_.size());
+  // A store that accepts a deleted value is reported before any read returns it.
+  if (!is_reported([](const Violation& each) { return each.invariant == "no-resurrection"; }))
+    add("resurrections", resurrected_.size());
 }
 
 }  // namespace rejoin::sim

@@ -39,7 +39,9 @@ const Form<Nemesis> ScheduleReader::kNemesis = {
                           "Share of the crashes that get a second one, just after an "
                           "acknowledgement while syncs are slow, or during the catch-up after "
                           "the restart. With `tolerates`, the default is 50%"),
-    {"faults", "drawn-faults", "Faults to inject, with their frequency and parameters"},
+    {"faults", "drawn-faults",
+     "Faults to inject, by name, as in `crash: { every: 5s..20s, for: 1s..10s }`. Any fault takes "
+     "`every`, `for` and its own parameters"},
     {"rounds", "count-or-pick",
      "With `tolerates` and an external system: each seed has this many rounds of load, faults, "
      "recovery and checks, and the nemesis generates the load too",
@@ -163,11 +165,24 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
   };
   if (!given("core")) schedule_.limits.core = {{.kind = Selector::Kind::nodes}};
   const bool unbounded = nemesis_->mode == Nemesis::Mode::unbounded;
-  const bool takes_nodes_out = std::ranges::any_of(nemesis_->faults, [](const NemesisFault& fault) {
+  const auto needs_window = [](const NemesisFault& fault) {
     const NemesisSpec& spec = fault.plugin->nemesis;
     return !spec.out.empty() || spec.alone || spec.after != NemesisSpec::After::nothing;
-  });
-  if (nemesis_->mode == Nemesis::Mode::bounded && takes_nodes_out) {
+  };
+  if (nemesis_->mode == Nemesis::Mode::bounded &&
+      std::ranges::any_of(nemesis_->faults, needs_window)) {
+    for (const NemesisFault& fault : nemesis_->faults) {
+      // Only if most of the lengths that the file asks for cannot occur.
+      if (!fault.has_own_length || !fault.lasts || !needs_window(fault) ||
+          fault.lasts->min / 2 + fault.lasts->max / 2 <= nemesis_->epoch.max)
+        continue;
+      warnings_.push_back(
+          {"fault-cut-short",
+           "a bounded nemesis ends each `" + fault.name +
+               "` with its fault window, after at most " + rejoin::to_text(nemesis_->epoch.max) +
+               "; for longer ones, raise `nemesis.fault-window` or set `nemesis.mode: outages`",
+           {{"fault", fault.name}}});
+    }
     for (const Held& held : held_by_timeline(schedule_, vocabulary_)) {
       if (held.untimed.empty() || held.from >= nemesis_->until) continue;
       warnings_.push_back({"untimed-fault",

@@ -9,10 +9,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/rules/manual"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "rules/manual"))
 from terminal import Terminal, too_wide
 
+ROOT = Path(__file__).resolve().parents[3]
 REJOIN = Path(sys.argv.pop(1)).resolve()
 ECHO_NODE = """import json, sys
 for line in sys.stdin:
@@ -193,6 +193,21 @@ class FirstScreen(Case):
     def test_no_invariant_is_both_checked_and_not_checked(self):
         text = " ".join(self.piped("run cases/session-write-order").split())
         self.assertRegex(text, r"Checked: [^.]*merge-never-regresses.*Not fully checked: [^(]*merge-never-regresses")
+
+    def test_a_reported_resurrection_is_not_called_uncovered(self):
+        steps = ["{ at: 30s, crash: node-3, for: 3m }", "{ at: 35s, delete: key-1 }", "{ at: 250s, repair: node-3 }",
+                 "{ at: 300s, read: key-1 }"]
+        file = self.write(steps, """sync: { cassandra: {}, hinted-handoff: { window: 1s, lifetime: 60s } }
+tombstones: { rule: grace, grace: 60s }
+check: [no-resurrection]""")
+        text = self.piped(f"run {file} --format json", 1)
+        self.assertNotIn("resurrections", json.loads(text)["scope"]["uncovered"])
+
+    def test_outages_that_a_bounded_nemesis_cuts_short_get_a_warning(self):
+        for nemesis, is_cut in (("", True), ("fault-window: 50s..60s,", False), ("mode: outages,", False)):
+            file = self.write([], f"nemesis: {{ {nemesis} faults: {{ crash: {{ for: 5s..60s }} }} }}")
+            done = self.call(["validate", file], 0, capture_output=True)
+            self.assertEqual("after at most 12s" in done.stderr, is_cut, nemesis)
 
     def test_a_search_names_the_setting_that_keeps_faults_out(self):
         steps = ["{ at: 10s, isolate: node-3, for: 43s }", "workload: { keys: key-1..key-3, for: 60s, think: 1s }"]

@@ -16,7 +16,7 @@ VARYING = re.compile(
     r"|\([\d.,]+ (ms|s|min)\)"
     r"|(?<=virtual time in )[\d.,]+ (ms|s|min)"
     r"|\d{4}-\d\d-\d\d \d\d:\d\d"
-    r"|\n +commit:? +\S+$",
+    r"|\n +commit:? +\S+( \(of rejoin\))?$",
     re.MULTILINE,
 )
 
@@ -47,6 +47,12 @@ def paragraphs(lines: list[str]) -> list[range]:
     return [paragraph for paragraph in between if paragraph]
 
 
+def table(lines: list[str], start: int, header: str) -> list[int]:
+    """A table, which continues in further paragraphs if it is too wide."""
+    parts = takewhile(lambda part: re.search(header, lines[start + part[0]]), paragraphs(lines[start:]))
+    return [start + n for part in parts for n in part]
+
+
 def select(lines: list[str], selector: str) -> Sequence[int]:
     """The lines of one part. Raises ValueError if the output does not have that part."""
     if selector == "verdict":
@@ -58,9 +64,8 @@ def select(lines: list[str], selector: str) -> Sequence[int]:
         raise ValueError(f"unknown selector {selector!r}")
     for number, line in enumerate(lines):
         if line and re.search(parsed[2], line):
-            if parsed[1] == "table ":  # a wide table continues in further paragraphs
-                parts = takewhile(lambda part: re.search(parsed[2], lines[number + part[0]]), paragraphs(lines[number:]))
-                return [number + n for part in parts for n in part]
+            if parsed[1] == "table ":
+                return table(lines, number, parsed[2])
             if parsed[1]:
                 return next(each for each in paragraphs(lines) if number in each)
             return statement(lines, number)
