@@ -181,9 +181,20 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   const Paint paint = verdict == "PASS" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
   const std::string subject =
       record.scenario + ", " + (record.preset.empty() ? what_ran(record) : record.preset);
-  add({fmt::format("{} {}, {}", verdict, brief ? bounded_text(subject, 1, options.width) : subject,
-                   result_text(record))},
-      paint);
+  const std::string headline =
+      fmt::format("{} {}, {}", verdict, brief ? bounded_text(subject, 1, options.width) : subject,
+                  result_text(record));
+  // The speed comes last. Its digits vary between runs, so they do not decide where the line
+  // breaks.
+  constexpr std::size_t kSpeedWidth = 14;
+  const std::size_t room = options.width - 2;
+  const std::string head = headline.substr(0, headline.rfind(", ") + 1);
+  if (record.seconds > 0 && wrap(head, room).back().size() + kSpeedWidth > room) {
+    add({head}, paint);
+    page.paragraph(headline.substr(head.size() + 1), 2, 2, paint);
+  } else {
+    add({headline}, paint);
+  }
   Texts reasons;
   if (const std::string why = why_inconclusive(record);
       !why.empty() && (verdict == "VACUOUS" || verdict == "UNKNOWN")) {

@@ -22,9 +22,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   foreach(pass IN LISTS REJOIN_SKIPPED_PASSES)
     list(APPEND REJOIN_COLD_FLAGS -fno-${pass})
   endforeach()
-  # At -O2, these passes barely speed up a run either.
-  string(APPEND CMAKE_CXX_FLAGS_RELEASE " --param ggc-min-heapsize=2000000 -fno-schedule-insns2"
-    " -fno-gcse -fno-rerun-cse-after-loop -fno-ipa-icf -fno-ipa-cp -fno-tree-loop-vectorize")
+  # Processors that execute out of order gain little from instruction scheduling.
+  string(APPEND CMAKE_CXX_FLAGS_RELEASE " --param ggc-min-heapsize=2000000 -fno-schedule-insns2")
 endif()
 # The build of ./dev run and ./dev test.
 list(JOIN REJOIN_COLD_FLAGS " " CMAKE_CXX_FLAGS_QUICK)
@@ -46,9 +45,9 @@ target_compile_options(rejoin_flags INTERFACE
   # A file that is compiled with its neighbours is included, and may yet keep types to itself.
   $<$<AND:$<BOOL:${REJOIN_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
 
-# Looking for warnings costs compile time, so a user's build does it only in edited files.
+# Looking for warnings costs compile time, so a user's quick build does it only in edited files.
 set(REJOIN_WARNINGS -Wall -Wextra -Wshadow -Wconversion)
-if(REJOIN_WERROR OR NOT CMAKE_BUILD_TYPE MATCHES "^(Quick|Release)$")
+if(REJOIN_WERROR OR NOT CMAKE_BUILD_TYPE STREQUAL Quick)
   target_compile_options(rejoin_flags INTERFACE ${REJOIN_WARNINGS})
 endif()
 if(REJOIN_WERROR)

@@ -57,8 +57,8 @@ class Saved(Case):
     def test_other_settings_are_listed_in_one_line_with_the_command_to_delete_them(self):
         slug = self.fuzz(1, RETURNS)["failures"][0]["signature"]
         self.fuzz(0, RETURNS.replace("sync: none", "sync: rejoin-sync"))
-        self.assertIn("Not replayed: 1 saved failure has another `sync` (none, now rejoin-sync). "
-                      f"To delete it: rm -r found/{slug}", self.said.splitlines())
+        self.assertIn("Not replayed: 1 saved failure has another `sync` (none, now rejoin-sync).\n"
+                      f"  To delete it: rm -r found/{slug}\n", self.said)
         self.assertEqual(self.stories(), {slug: "found in campaign 1"})
         self.assert_listed("`sync` (none, now merkle)", RETURNS, "--sync=merkle")
         self.assert_listed("`fetch.attempts` (7, now 8)", QUIET, "--set=fetch.attempts=8")

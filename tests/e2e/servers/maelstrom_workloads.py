@@ -185,7 +185,7 @@ class Flags(Case):
             "-w lin-kv --key-count 2": "--key-count does not apply to the workload lin-kv",
             "-w txn-rw-register --consistency-models strong": "`strong`",
             "--time-limit 20s": "--time-limit: `20s` is not valid",
-            "--rate 0": "--rate: `0` is not valid",
+            "--rate 0.0001": "--rate: `0.0001` is not valid",
             "--rate 10000 --time-limit 1000": "too many operations",
             "--concurrency n2": "--concurrency: `n2` is not valid",
             "--availability 1.5": "--availability: `1.5` is not valid",
