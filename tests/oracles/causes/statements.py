@@ -49,7 +49,7 @@ CULPRITS = {
     "were held back": {"clog"},
     r"were delayed by up to \S+": {"slow-link", "bandwidth", "reorder"},
     "between them was cut": {"cut", "isolate", "partition"},
-    r"was wiped at \S+": {"restart"},
+    r"was wiped at \S+": {"restart", "join"},  # a node that has left joins on an empty disk
     r"behind that of \S+": {"clock-offset", "clock-step", "clock-drift"},
     "paused": {"pause"},
     "for an event": {"slow-cpu"},
