@@ -224,14 +224,20 @@ std::optional<ParamValue> ScheduleReader::read_value(const Tree& given, const Pa
     check_hosts(value, spec, *read);
     return *std::move(read);
   }
+  const auto hint = [this](const Tree& given, const ParamSpec& wanted) {
+    const std::vector<std::string> sites = names_of(schedule_.topology.sites);
+    const bool is_site =
+        wanted.type == ParamType::hosts && std::ranges::count(sites, given.text) > 0;
+    return is_site ? "did you mean `zone(" + given.text + ")`?" : hint_for(given, wanted);
+  };
   if (const Tree* const twice = in_two_sets(value, spec)) {
     problems_.add(twice->mark, "`" + twice->text + "` is in two sets of `" +
                                    written_name(spec.name) + "`: a host can be in only one");
   } else if (const Tree* const item = no_host(value, spec.type)) {
     const ParamSpec hosts{spec.name, ParamType::hosts, {}, {}, {}, {}};
-    wrong(*item, spec.name, parse_selector(item->text).error(), hint_for(*item, hosts));
+    wrong(*item, spec.name, parse_selector(item->text).error(), hint(*item, hosts));
   } else {
-    wrong(value, spec.name, read ? "one value" : read.error(), hint_for(value, spec));
+    wrong(value, spec.name, read ? "one value" : read.error(), hint(value, spec));
   }
   return std::nullopt;
 }

@@ -101,6 +101,20 @@ TEST_CASE("selectors, lists and sets of hosts are told with their right spelling
             .find("put several values in brackets: `[node-1, node-2]`") != std::string::npos);
 }
 
+TEST_CASE("the name of a site is corrected to its selector") {
+  const std::string topology =
+      "topology:\n"
+      "  sites: { east: node-1..node-2, west: node-3 }\n"
+      "  links: [{ between: [east, west], latency: 40ms }]\n";
+  for (const std::string step :
+       {"crash: east", "crash: [node-3, east]", "partition: [[east], [others]]"}) {
+    CAPTURE(step);
+    const std::string steps = "timeline: [{ " + step + " }]\n";
+    CHECK(complaints(topology + steps).find("did you mean `zone(east)`?") != std::string::npos);
+    CHECK(complaints(steps).find("zone(east)") == std::string::npos);
+  }
+}
+
 TEST_CASE("a mistyped key of a step is no second action") {
   const std::string told = complaints(with_steps("  - { label: T0, att: 3s, crash: node-1 }\n"));
   CHECK(told.find("unknown action or key `att` in a step") != std::string::npos);
