@@ -137,6 +137,9 @@ class Translator {
 
   // With `--rate 0`, the nodes run for the time limit without any client.
   void replace_load(Duration lasts) {
+    args_.forbid({"--availability", "--consistency-models", "--key-count", "--max-txn-length",
+                  "--max-writes-per-key"},
+                 "needs a --rate above 0");
     std::erase_if(out_,
                   [](const sim::Override& each) { return each.path.starts_with("timeline."); });
     set("timeline", std::string(sim::kUnset));

@@ -186,6 +186,8 @@ class Flags(Case):
             "-w txn-rw-register --consistency-models strong": "`strong`",
             "--time-limit 20s": "--time-limit: `20s` is not valid",
             "--rate 0.0001": "--rate: `0.0001` is not valid",
+            "--rate 0 --availability total": "--availability needs a --rate above 0",
+            "--rate 0 -w kafka --key-count 2": "--key-count needs a --rate above 0",
             "--rate 10000 --time-limit 1000": "too many operations",
             "--concurrency n2": "--concurrency: `n2` is not valid",
             "--availability 1.5": "--availability: `1.5` is not valid",
