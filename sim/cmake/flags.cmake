@@ -65,6 +65,8 @@ if(REJOIN_SANITIZE)
   target_compile_options(rejoin_flags INTERFACE
     -fsanitize=${REJOIN_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(rejoin_flags INTERFACE -fsanitize=${REJOIN_SANITIZE}
+    # Relocating the sanitizers' tables would double the time that a program takes to start.
+    $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>
     # As a shared library next to ASan, UBSan ignores its option log_path.
     "$<$<CXX_COMPILER_ID:GNU>:-static-libasan;-static-libubsan>")
 endif()

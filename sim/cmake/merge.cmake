@@ -13,7 +13,11 @@ if(EXISTS /sys/fs/cgroup/memory.max)  # a container may have less
     endif()
   endif()
 endif()
-math(EXPR needed_mib "${cores} * 7000")
+set(mib_per_core 7000)
+if(REJOIN_SANITIZE)
+  set(mib_per_core 10000)
+endif()
+math(EXPR needed_mib "${cores} * ${mib_per_core}")
 set(suitable OFF)
 if(CMAKE_BUILD_TYPE MATCHES "^(Quick|Release)$" AND REJOIN_UNITY AND NOT REJOIN_STATIC
     AND cores LESS_EQUAL 3 AND memory_mib GREATER needed_mib)
