@@ -297,7 +297,7 @@ void put_params(reports::Page& page, const std::vector<ParamSpec>& params) {
   page.table(table);
 }
 
-// Who promises what. The columns are numbers: names of invariants would not stand side by side.
+// Prints the guarantees of each mechanism. Columns are numbered, because the names would not fit.
 void put_promises(reports::Page& page) {
   std::set<std::string_view> promised;
   for (const MechanismSpec& spec : Mechanisms::all()) {

@@ -39,7 +39,7 @@ std::vector<const Operation*> slow_operations(const Case& run, const std::string
   const auto limit = bound == run.schedule.expect.metrics.end()
                          ? std::nullopt
                          : std::max(bound->second.at_most, bound->second.equals);
-  if (!limit && !out.empty()) out.resize(1);
+  if (!limit && !out.empty()) out.erase(out.begin() + 1, out.end());
   std::erase_if(out, [&](const Operation* each) { return latency(each).count() <= limit; });
   // The slowest is often an outlier, whereas the one at the percentile has decided the result.
   if (const auto value = run.record.metrics.find(metric); value != run.record.metrics.end()) {
