@@ -101,13 +101,17 @@ set(REJOIN_CORE ${REJOIN_SIMULATOR} rejoin_protocols)
 rejoin_merge(rejoin_simulator rejoin_history rejoin_kernel rejoin_distributions rejoin_faults
   rejoin_invariants rejoin_systems rejoin_run NEEDS rejoin_protocols)
 if(NOT REJOIN_CORE_ONLY)
+  # Ninja starts these in order. If the commands came last, the other core would idle meanwhile.
   set(inputs rejoin_os rejoin_hosting rejoin_scenario)
   if(REJOIN_MERGE AND NOT CMAKE_BUILD_TYPE STREQUAL Release)  # which optimizes only some of these
-    rejoin_merge(rejoin_inputs ${inputs})
+    set(merged_inputs ${inputs})
     set(inputs rejoin_inputs)
   endif()
   rejoin_merge(rejoin_commands rejoin_explore rejoin_reports rejoin_app NEEDS rejoin_guard ${inputs}
     rejoin_serve)
+  if(merged_inputs)
+    rejoin_merge(rejoin_inputs ${merged_inputs})
+  endif()
   rejoin_library(rejoin_serve STATIC sim/serve ${fmt})
 endif()
 rejoin_library(rejoin_model STATIC model)
