@@ -224,11 +224,11 @@ std::optional<ParamValue> ScheduleReader::read_value(const Tree& given, const Pa
     check_hosts(value, spec, *read);
     return *std::move(read);
   }
-  const auto hint = [this](const Tree& given, const ParamSpec& wanted) {
+  const auto hint = [this](const Tree& written, const ParamSpec& wanted) {
     const std::vector<std::string> sites = names_of(schedule_.topology.sites);
     const bool is_site =
-        wanted.type == ParamType::hosts && std::ranges::count(sites, given.text) > 0;
-    return is_site ? "did you mean `zone(" + given.text + ")`?" : hint_for(given, wanted);
+        wanted.type == ParamType::hosts && std::ranges::count(sites, written.text) > 0;
+    return is_site ? "did you mean `zone(" + written.text + ")`?" : hint_for(written, wanted);
   };
   if (const Tree* const twice = in_two_sets(value, spec)) {
     problems_.add(twice->mark, "`" + twice->text + "` is in two sets of `" +
