@@ -21,11 +21,12 @@ TEST_CASE("a probe leaves all events until its instant as they were") {
   fs::copy(REJOIN_SOURCE_DIR "/tests/e2e/servers/values/server.py", folder.path());
   const Schedule schedule =
       folder
-          .schedule("{ program: '/usr/bin/python3 -S /app/server.py {number} {peers} {data}', "
-                    "read: 'GET :8080/{key}', write: 'PUT :8080/{key} {value}' }",
-                    "timeline: [{ at: 1s, write: key-1..key-3 }, { at: 2s, read: key-2 }]\n"
-                    "check: [no-stale-read]",
-                    2)
+          .schedule(
+              "{ program: '/usr/bin/python3 -S /app/server.py {number} {peers} {data}', "
+              "read: 'GET :8080/{key}', write: 'PUT :8080/{key} {value}' }",
+              "timeline: [{ at: 1s, write: key-1..key-3 }, { at: 2s, read: key-2 }]\n"
+              "check: [no-stale-read]",
+              2)
           .value();
   Digests digests;
   const RunRecord record = run(schedule, {.trace = &digests});
