@@ -144,8 +144,9 @@ class Replays(Sharded):
             with self.subTest(setting):
                 saved = f"{setting.replace('=', '-')}.yaml"
                 self.call(status, *self.run_words(text, [setting]), "--out", f"schedule={saved}", "--out", "first.json")
-                again = json.loads(self.call(status, "run", saved, "--format", "json"))
-                self.assertEqual(again["digest"], json.loads((self.folder / "first.json").read_text())["digest"])
+                self.call(status, "run", saved, "--out", "again.json")
+                first, again = (json.loads((self.folder / name).read_text()) for name in ("first.json", "again.json"))
+                self.assertEqual(again["digest"], first["digest"])
 
     def shrunk(self, mistake, tolerates):
         text = rounds(handler(mistake=mistake), tolerates, count=5)
