@@ -16,7 +16,7 @@ check: [dead-nodes-detected, health-views-agree, no-false-eviction]
 DETECTORS = ("heartbeat", "phi-accrual", "swim", "swim-wan", "swim-local")
 SECOND = 1e9
 # Members, and the seconds until the first and the last of them declare a crashed one down.
-MEMBERLIST = ((5, 5.87, 5.92), (16, 6.56, 6.80))
+MEMBERLIST = ((5, 5.53, 5.65), (16, 6.44, 6.68))
 
 
 class Detection(Case):
