@@ -195,9 +195,10 @@ else:
     threading.excepthook = lambda raised: abort(f"{raised.exc_type.__name__}: {raised.exc_value}")
     producer = Producer({**COMMON, "acks": MODE, "retries": 0, "linger.ms": 0, "message.timeout.ms": 3000})
     # The consumer joins no group, but the library wants a name for one. By default it would skip to
-    # the end of a log that has been truncated.
+    # the end of a log that has been truncated, and wait up to a minute for a broker that has lost power.
     consumer = Consumer({**COMMON, "group.id": "unused", "enable.auto.commit": False, "auto.offset.reset": "error",
-                         "enable.partition.eof": True, "fetch.wait.max.ms": 10})
+                         "enable.partition.eof": True, "fetch.wait.max.ms": 10,
+                         "socket.timeout.ms": 2000, "socket.connection.setup.timeout.ms": 2000})
     threading.Thread(target=report_deliveries, daemon=True).start()
     for line in sys.stdin:
         threading.Thread(target=serve, args=[json.loads(line)], daemon=True).start()
