@@ -34,15 +34,17 @@ inline constexpr std::array<std::string_view, 8> kProbeKeys = {
   return std::ranges::count(kProbeKeys, key) != 0;
 }
 
+// An index means the same host in every probe of a run. Later probes may have more hosts.
+using BytesByHost = std::vector<std::uint64_t>;
+
 struct Probe {
   MonotonicTime began{};
   MonotonicTime ended{};
   std::vector<Operation> served{};
   std::vector<Operation> failed{};
-  // These three are sums over all nodes.
-  std::uint64_t node_bytes = 0;
-  std::uint64_t disk_read_bytes = 0;
-  std::uint64_t disk_written_bytes = 0;
+  BytesByHost node_bytes{};  // by sender
+  BytesByHost disk_read_bytes{};
+  BytesByHost disk_written_bytes{};
   std::vector<NodeId> members{};  // ascending
 };
 

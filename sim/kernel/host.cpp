@@ -40,7 +40,7 @@ MonotonicTime Host::skewed_now() const {
 
 [[gnu::flatten]] void Host::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
   if (wires_ != nullptr) return send_past_wires(to, transport, frame, tag);
-  engine_.send(spec_.address, to, transport, frame, tag);
+  transmit(to, transport, frame, tag);
 }
 
 [[gnu::flatten]] void Host::arm(TimerId timer, MonotonicTime deadline) {

@@ -117,6 +117,7 @@ class Host final : public Env, public Observer, public Hardware {
   bool crash(CrashScope scope);
   void end_life(const Fact& fact, CrashScope scope);
   void move_to(Address address) { spec_.address = address; }
+  [[nodiscard]] std::uint64_t bytes_sent_to_nodes() const { return bytes_sent_to_nodes_; }
   // Folds what became durable, or was damaged; how many bytes that is.
   std::uint64_t fold(const std::vector<DurableWrite>& writes);
 
@@ -212,6 +213,11 @@ class Host final : public Env, public Observer, public Hardware {
     std::uint64_t restart = 0;  // the start that this has asked for
   };
   [[nodiscard]] std::optional<Wire> cross(Crossing crossing);  // the wire that strikes
+  void transmit(Address to, Transport transport, ByteView frame, const Tag& tag) {
+    const std::uint64_t before = engine_.traffic.node_bytes;
+    engine_.send(spec_.address, to, transport, frame, tag);
+    bytes_sent_to_nodes_ += engine_.traffic.node_bytes - before;
+  }
   [[gnu::noinline]] void crash_if_tripped(const Crossing& crossing);
   [[gnu::noinline]] void send_past_wires(Address to, Transport transport, ByteView frame,
                                          const Tag& tag);
@@ -235,6 +241,7 @@ class Host final : public Env, public Observer, public Hardware {
   Clock clock_;
   Disk disk_;
   TimerTable timers_;
+  std::uint64_t bytes_sent_to_nodes_ = 0;
   std::vector<EffectId> pauses_;
   std::vector<std::pair<EffectId, HostOptions>> loads_;  // no id: the machine is so
   // Of an io the frame is what was read and `aux` the status; of a timer `life` is how it was

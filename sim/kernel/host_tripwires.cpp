@@ -101,7 +101,7 @@ void Host::send_past_wires(Address to, Transport transport, ByteView frame, cons
                     .frame = frame};
   crash_if_tripped(crossing);
   if (wires_->dying) return;
-  engine_.send(spec_.address, to, transport, frame, tag);
+  transmit(to, transport, frame, tag);
   ++wires_->outputs;
   crossing.boundary = Boundary::after_send;
   crash_if_tripped(crossing);

@@ -536,6 +536,17 @@ std::uint64_t Kernel::disk_bytes_read() const {
   return bytes;
 }
 
+std::vector<HostBytes> Kernel::host_bytes() const {
+  std::vector<HostBytes> out;
+  out.reserve(impl_->hosts.size());
+  for (const auto& host : impl_->hosts) {
+    out.push_back({.sent = host->bytes_sent_to_nodes(),
+                   .disk_read = host->disk().bytes_read(),
+                   .disk_written = host->disk().bytes_written()});
+  }
+  return out;
+}
+
 Hash128 Kernel::digest() const {
   return impl_->engine.chain.digest();
 }

@@ -226,6 +226,13 @@ struct Traffic {
   std::uint64_t node_bytes = 0;    // all traffic between nodes
 };
 
+// Totals of one host, over all of its process lifetimes.
+struct HostBytes {
+  std::uint64_t sent = 0;  // its part of Traffic::node_bytes
+  std::uint64_t disk_read = 0;
+  std::uint64_t disk_written = 0;
+};
+
 class Kernel {
  public:
   Kernel(const KernelOptions& options, KernelListener& listener, TraceSink* trace = nullptr);
@@ -333,6 +340,7 @@ class Kernel {
   [[nodiscard]] const Traffic& traffic() const;
   [[nodiscard]] std::uint64_t disk_bytes_written() const;
   [[nodiscard]] std::uint64_t disk_bytes_read() const;
+  [[nodiscard]] std::vector<HostBytes> host_bytes() const;  // in the order of add_host
   // Of the host's files whose names begin with `prefix`.
   [[nodiscard]] std::uint64_t disk_space(Address host, std::string_view prefix = {}) const;
   [[nodiscard]] Hash128 digest() const;

@@ -154,9 +154,12 @@ bool ProbeLoad::run_later(Duration pause) {
 }
 
 // The built-in store keeps its records in memory, and counts the reads that a disk would serve.
-std::uint64_t ProbeLoad::disk_bytes_read() const {
+// All of its nodes share that counter, so it is listed first, as if it were a host.
+std::vector<HostBytes> ProbeLoad::host_bytes() const {
   const StorageUse* const storage = run_.system->storage_use();
-  return run_.kernel.disk_bytes_read() + (storage == nullptr ? 0 : storage->read_bytes);
+  std::vector<HostBytes> out = run_.kernel.host_bytes();
+  out.insert(out.begin(), {.disk_read = storage == nullptr ? 0 : storage->read_bytes});
+  return out;
 }
 
 bool ProbeLoad::measure() {
@@ -166,9 +169,7 @@ bool ProbeLoad::measure() {
     if (node.member && (node.up || run_.world.system().reports_members))
       probe.members.push_back(id);
   }
-  const std::uint64_t sent = kernel.traffic().node_bytes;
-  const std::uint64_t read = disk_bytes_read();
-  const std::uint64_t written = kernel.disk_bytes_written();
+  std::vector<HostBytes> before = host_bytes();
   for (std::uint64_t number = 0;
        number < kProbeOperations && probe.failed.size() < probe_load::kFailuresMax; ++number) {
     const Outcome outcome = perform(number, probe_load::kThink);
@@ -176,9 +177,13 @@ bool ProbeLoad::measure() {
     (outcome == Outcome::served ? probe.served : probe.failed).push_back(*ended_);
   }
   probe.ended = kernel.now();
-  probe.node_bytes = kernel.traffic().node_bytes - sent;
-  probe.disk_read_bytes = disk_bytes_read() - read;
-  probe.disk_written_bytes = kernel.disk_bytes_written() - written;
+  const std::vector<HostBytes> after = host_bytes();
+  before.resize(after.size());
+  for (std::size_t host = 0; host < after.size(); ++host) {
+    probe.node_bytes.push_back(after[host].sent - before[host].sent);
+    probe.disk_read_bytes.push_back(after[host].disk_read - before[host].disk_read);
+    probe.disk_written_bytes.push_back(after[host].disk_written - before[host].disk_written);
+  }
   results_.push_back(std::move(probe));
   return true;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/invariants/probes.hpp"
+#include "sim/kernel/kernel.hpp"
 #include "sim/run/base/event_loop.hpp"
 #include "sim/run/base/observer.hpp"
 #include "sim/run/timeline/timeline.hpp"
@@ -43,7 +44,7 @@ class ProbeLoad final : public RunObserver {
 
   [[nodiscard]] Outcome perform(std::uint64_t number, Duration pause);
   [[nodiscard]] bool measure();
-  [[nodiscard]] std::uint64_t disk_bytes_read() const;
+  [[nodiscard]] std::vector<HostBytes> host_bytes() const;
 
   const RunView& run_;
   EventLoop& loop_;

@@ -47,6 +47,12 @@ class Program(Case):
         self.passing(brief)
         self.assertEqual(self.broken(brief, "check.returns-to-normal.within=1s"), {"returns-to-normal"})
 
+    def test_compactions_that_happen_to_fall_into_the_probes_are_accepted(self):
+        for behaviour in ["compacts", "compacts-in-turn"]:
+            with self.subTest(behaviour):
+                report = self.passing(SCENARIO.replace("MISTAKE", behaviour))
+                self.assertNotIn("costly-without-faults", report["scope"]["excused"])
+
     def test_a_cost_that_also_grows_without_faults_is_excused(self):
         report = self.passing(SCENARIO.replace("MISTAKE", "scans-when-old"))
         self.assertIn("costly-without-faults", report["scope"]["excused"])

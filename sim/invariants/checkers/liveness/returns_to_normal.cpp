@@ -1,5 +1,6 @@
 // Checks that faults leave no lasting harm, by comparing probes before and after them.
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,13 +17,15 @@ namespace {
 
 // Fewer failures can be bad luck, such as an election.
 constexpr std::uint64_t kFailuresFloor = 4;
+// The index of the first probe that follows a pause of `within`.
+constexpr std::size_t kAfterPause = 2;
 
 struct Measure {
   enum class Kind : std::uint8_t { failures, read_latency, write_latency, bytes };
   const char* code;
   const char* subject;  // It begins a sentence that goes on with the value.
   Kind kind;
-  std::uint64_t Probe::*bytes = nullptr;
+  BytesByHost Probe::*bytes = nullptr;
 };
 
 // In the order in which one explains the next, because only the first violation is reported.
@@ -33,6 +36,8 @@ constexpr Measure kMeasures[] = {
     {"more-traffic", "the nodes sent each other", Measure::Kind::bytes, &Probe::node_bytes},
     {"more-disk-writes", "the nodes wrote", Measure::Kind::bytes, &Probe::disk_written_bytes},
     {"more-disk-reads", "the nodes read", Measure::Kind::bytes, &Probe::disk_read_bytes}};
+
+enum class Course : std::uint8_t { normal, undecided, harmed };
 
 Duration latency_of(const Operation* operation) {
   return operation->returned.value_or(operation->invoked) - operation->invoked;
@@ -65,14 +70,12 @@ class ReturnsToNormal final : public Invariant {
         bytes_floor_(params.get<Size>("bytes_floor").bytes),
         within_(params.get<Duration>("within")) {}
 
-  // If the first later probe is normal, the second could not change the result.
   [[nodiscard]] std::optional<Duration> next_probe(const World& world) const override {
     if (!obstacle(world).empty()) return std::nullopt;
     if (probes().size() == 1) return Duration::zero();
-    const auto is_harmed = [this](const Measure& each) {
-      return is_worse(each, probes().back(), probes().front());
-    };
-    if (probes().size() == 2 && std::ranges::any_of(kMeasures, is_harmed)) return within_;
+    for (const Measure& each : kMeasures) {
+      if (course_of(each) == Course::undecided) return within_;
+    }
     return std::nullopt;
   }
 
@@ -80,14 +83,9 @@ class ReturnsToNormal final : public Invariant {
     why_vacuous_ = obstacle(world);
     if (aftermath().probes == nullptr || probes().size() < 2) return;
     count_judgement();
-    if (probes().size() < 3) return;
     for (const Measure& each : kMeasures) {
-      const auto exceeds_first = [&](const Probe& later) {
-        return is_worse(each, later, probes().front());
-      };
-      if (!violations().empty() || !exceeds_first(probes()[1]) || !exceeds_first(probes()[2]))
-        continue;
-      report(at, event, finding_of(each));
+      if (violations().empty() && course_of(each) == Course::harmed)
+        report(at, event, finding_of(each));
     }
   }
 
@@ -126,16 +124,21 @@ class ReturnsToNormal final : public Invariant {
   }
 
   // A probe with slow operations lasts longer, so its bytes are scaled to the length of the first.
+  [[nodiscard]] std::uint64_t scaled(std::uint64_t bytes, const Probe& probe) const {
+    const Duration usual = probes().front().ended - probes().front().began;
+    using Wide = unsigned __int128;
+    return static_cast<std::uint64_t>(
+        Wide{bytes} * static_cast<Wide>(usual.count()) /
+        static_cast<Wide>(std::max(usual, probe.ended - probe.began).count()));
+  }
+
   [[nodiscard]] std::optional<std::uint64_t> value_of(const Measure& measure,
                                                       const Probe& probe) const {
     if (measure.kind == Measure::Kind::failures)  // A probe with many failures stops early.
       return probe.failed.size() * kProbeOperations / (probe.failed.size() + probe.served.size());
     if (measure.kind == Measure::Kind::bytes) {
-      const Duration usual = probes().front().ended - probes().front().began;
-      using Wide = unsigned __int128;
-      return static_cast<std::uint64_t>(
-          Wide{probe.*measure.bytes} * static_cast<Wide>(usual.count()) /
-          static_cast<Wide>(std::max(usual, probe.ended - probe.began).count()));
+      const BytesByHost& bytes = probe.*measure.bytes;
+      return scaled(std::accumulate(bytes.begin(), bytes.end(), std::uint64_t{0}), probe);
     }
     const Operation* const operation = typical(measure, probe);
     if (operation == nullptr) return std::nullopt;
@@ -149,26 +152,62 @@ class ReturnsToNormal final : public Invariant {
         (latency_floor_ + time_for_distance(*aftermath().schedule)).count());
   }
 
-  [[nodiscard]] bool is_worse(const Measure& measure, const Probe& later,
-                              const Probe& normal) const {
-    const std::optional<std::uint64_t> value = value_of(measure, later);
+  [[nodiscard]] bool exceeds(const Measure& measure, std::optional<std::uint64_t> value,
+                             const Probe& normal) const {
     const std::optional<std::uint64_t> usual = value_of(measure, normal);
     using Wide = unsigned __int128;
     return value && usual && *value > Wide{factor_} * *usual && *value > *usual &&
            *value - *usual > floor_of(measure);
   }
 
+  [[nodiscard]] bool is_worse(const Measure& measure, const Probe& later,
+                              const Probe& normal) const {
+    return exceeds(measure, value_of(measure, later), normal);
+  }
+
+  // Returns the bytes of a probe that the same hosts also had in an earlier probe after a pause.
+  [[nodiscard]] std::uint64_t repeated_bytes(const Measure& measure, std::size_t index) const {
+    const auto bytes_of = [&](const Probe& probe, std::size_t host) -> std::uint64_t {
+      const BytesByHost& bytes = probe.*measure.bytes;
+      return host < bytes.size() ? scaled(bytes[host], probe) : 0;
+    };
+    const Probe& probe = probes()[index];
+    std::uint64_t sum = 0;
+    for (std::size_t host = 0; host < (probe.*measure.bytes).size(); ++host) {
+      std::uint64_t most = 0;
+      for (std::size_t earlier = kAfterPause; earlier < index; ++earlier)
+        most = std::max(most, bytes_of(probes()[earlier], host));
+      sum += std::min(most, bytes_of(probe, host));
+    }
+    return sum;
+  }
+
+  // The writes of a probe can trigger work that happens once, such as a compaction. Replicas
+  // reach such a threshold at about the same time, and so in consecutive probes. Bytes therefore
+  // count as harm only if a host repeats them, or if more probes are costly than there are members.
+  [[nodiscard]] Course course_of(const Measure& measure) const {
+    const Probe& first = probes().front();
+    for (std::size_t index = 1; index < probes().size(); ++index) {
+      if (!is_worse(measure, probes()[index], first)) return Course::normal;
+      if (index < kAfterPause) continue;
+      if (measure.kind != Measure::Kind::bytes || index - kAfterPause >= first.members.size() ||
+          exceeds(measure, repeated_bytes(measure, index), first))
+        return Course::harmed;
+    }
+    return Course::undecided;
+  }
+
   // Background work such as a periodic scan grows with the data, which the first probe did not
   // have. Such work comes in bursts, so the control run is probed for the whole pause.
   [[nodiscard]] bool grows_without_faults(const Measure& measure) const {
     if (!aftermath().probe_without_faults) return false;
-    const Duration span = probes().back().ended - probes()[1].began;
+    const Probe& paused = probes()[kAfterPause];
+    const Duration span = paused.ended - probes()[1].began;
     std::optional<MonotonicTime> began;
     bool is_matched = false;
     aftermath().probe_without_faults([&](const Probe& control) {
       if (!began) began = control.began;
-      is_matched =
-          !is_worse(measure, probes()[1], control) || !is_worse(measure, probes().back(), control);
+      is_matched = !is_worse(measure, probes()[1], control) || !is_worse(measure, paused, control);
       return !is_matched && control.ended - *began < span;
     });
     return is_matched;
@@ -190,7 +229,7 @@ class ReturnsToNormal final : public Invariant {
 
   [[nodiscard]] Finding finding_of(const Measure& measure) const {
     const Probe& first = probes().front();
-    const Probe& last = probes().back();
+    const Probe& last = probes()[kAfterPause];
     const std::string subject = std::string(measure.subject) + ' ';
     const std::string during = measure.kind == Measure::Kind::bytes ? " during a probe" : "";
     Evidence evidence;
@@ -232,9 +271,10 @@ class ReturnsToNormal final : public Invariant {
     "the recovery phase, if "
     "every fault has ended and the members are the same. It measures failed operations, the "
     "latency of reads and of writes, the traffic between nodes, and disk reads and writes. If one "
-    "of these has grown by more than `factor` and by more than its floor, a last probe follows "
-    "after `within`, and the invariant is violated if that one is as bad. Bytes that also grow in "
-    "the same run without faults are excused. It works for every kind of system.",
+    "of these has grown by more than `factor` and by more than its floor, another probe follows "
+    "after `within`, and the invariant is violated if that one is as bad. Bytes must also stay "
+    "high in further probes, and are excused if they grow in the same run without faults. It works "
+    "for every kind of system.",
     {.example = "timeline:\n"
                 "  - { write: key-1 }\n"
                 "  - { crash: node-3, for: 30s }\n"
@@ -249,7 +289,7 @@ class ReturnsToNormal final : public Invariant {
                 "an increase of the latency by up to this much is always allowed"),
      param_spec("bytes_floor", ParamType::size, "100KiB",
                 "an increase of the bytes of one probe by up to this much is always allowed"),
-     param_spec("within", ParamType::duration, "1m", "the pause before the last probe")},
+     param_spec("within", ParamType::duration, "1m", "the pause between the later probes")},
     {.is_main = true, .needs_probes = true, .needs_some_seeds = true});
 
 }  // namespace

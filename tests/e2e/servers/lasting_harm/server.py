@@ -10,11 +10,14 @@ from pathlib import Path
 MISTAKE = sys.argv[1]
 FILE = Path(sys.argv[2]) / "table"
 missed_at = None
+writes_since_miss = 0
+# A probe makes 32 writes, so these fall into the first two probes after the recovery.
+COMPACTIONS = (20, 52)
 
 
-def write_table():
+def write_table(size=50_000):
     with FILE.open("wb", buffering=0) as file:
-        file.write(bytes(50_000))
+        file.write(bytes(size))
         os.fsync(file.fileno())
 
 
@@ -38,10 +41,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.answer(404)
 
     def do_POST(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
+        if self.rfile.read(int(self.headers["Content-Length"])) == b"compact":
+            write_table(1_000_000)
         self.answer(200)
 
     def do_PUT(self):
+        global writes_since_miss
         self.rfile.read(int(self.headers["Content-Length"]))
         harm = MISTAKE if missed_at is not None else "none"
         send_to_peer(bytes(50_000 if harm == "resends" else 10))
@@ -51,6 +56,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
             FILE.read_bytes()
         if harm == "rewrites":
             write_table()
+        writes_since_miss += missed_at is not None
+        if harm.startswith("compacts") and writes_since_miss in COMPACTIONS:
+            write_table(1_000_000)
+        if harm == "compacts-in-turn" and writes_since_miss == COMPACTIONS[-1] + 32:
+            send_to_peer(b"compact")
         self.answer(503 if harm == "rejects" else 200)
 
 

@@ -15,14 +15,20 @@ struct Shape {
   std::uint64_t disk_read_bytes = 0;
   std::uint64_t disk_written_bytes = 20'000;
   Duration lasts = 5s;
+  std::size_t host = 0;  // that has all of the bytes
 };
 
 Probe probe_at(Duration at, const Shape& shape) {
+  const auto at_host = [&](std::uint64_t bytes) {
+    BytesByHost by_host(shape.host + 1);
+    by_host.back() = bytes;
+    return by_host;
+  };
   Probe out{.began = MonotonicTime(at),
             .ended = MonotonicTime(at + shape.lasts),
-            .node_bytes = shape.node_bytes,
-            .disk_read_bytes = shape.disk_read_bytes,
-            .disk_written_bytes = shape.disk_written_bytes,
+            .node_bytes = at_host(shape.node_bytes),
+            .disk_read_bytes = at_host(shape.disk_read_bytes),
+            .disk_written_bytes = at_host(shape.disk_written_bytes),
             .members = {NodeId(1), NodeId(2), NodeId(3)}};
   for (std::size_t number = 0; number < 48; ++number) {
     const bool reads = number % 2 == 1;
@@ -38,7 +44,8 @@ Probe probe_at(Duration at, const Shape& shape) {
 
 struct Probed {
   Probed(const Shape& second, const Shape& third)
-      : probes{probe_at(0s, {}), probe_at(30s, second), probe_at(100s, third)} {
+      : probes{probe_at(0s, {}), probe_at(30s, second), probe_at(100s, third),
+               probe_at(165s, third)} {
     aftermath.probes = &probes;
     story.cluster();
   }
@@ -46,7 +53,7 @@ struct Probed {
   // Returns the code of the violation, or an empty string.
   std::string code() {
     story.inform(aftermath);
-    story.at(2min).end(aftermath);
+    story.at(10min).end(aftermath);
     return story.violations().empty() ? "" : std::string(story.violations().front().code);
   }
 
@@ -97,6 +104,25 @@ TEST_CASE("returns-to-normal compares the shares of failures, because a probe ca
 TEST_CASE("returns-to-normal compares bytes for the same time") {
   const Shape longer{.node_bytes = 400'000, .lasts = 10s};
   CHECK(Probed(longer, longer).code().empty());
+}
+
+TEST_CASE("returns-to-normal accepts one burst of bytes on each node, but not a second") {
+  // Each digit is the costly host of a probe after the recovery, and a dash is a normal probe.
+  const std::pair<std::string, bool> courses[] = {
+      {"00-", false}, {"01-", false}, {"001-", false}, {"0012-", false}, {"0-00", false},
+      {"000", true},  {"011", true},  {"0010", true},  {"00121", true},  {"00123", true}};
+  for (const auto& [hosts, is_harmed] : courses) {
+    CAPTURE(hosts);
+    Probed run({}, {});
+    run.probes.resize(1);
+    for (const char host : hosts) {
+      Shape shape;
+      if (host != '-')
+        shape = {.disk_written_bytes = 1'000'000, .host = static_cast<std::size_t>(host - '0')};
+      run.probes.push_back(probe_at(run.probes.back().ended.time_since_epoch() + 1min, shape));
+    }
+    CHECK(run.code() == (is_harmed ? "more-disk-writes" : ""));
+  }
 }
 
 TEST_CASE("returns-to-normal excuses bytes that also grow without faults") {
