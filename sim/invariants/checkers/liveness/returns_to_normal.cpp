@@ -73,15 +73,14 @@ class ReturnsToNormal final : public Invariant {
   [[nodiscard]] std::optional<Duration> next_probe(const World& world) const override {
     if (!obstacle(world).empty()) return std::nullopt;
     if (probes().size() == 1) return Duration::zero();
-    for (const Measure& each : kMeasures) {
-      if (course_of(each) == Course::undecided) return within_;
-    }
+    if (any_is(Course::undecided)) return within_;
     return std::nullopt;
   }
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
     why_vacuous_ = obstacle(world);
     if (aftermath().probes == nullptr || probes().size() < 2) return;
+    if (any_is(Course::undecided) && !any_is(Course::harmed)) return;
     count_judgement();
     for (const Measure& each : kMeasures) {
       if (violations().empty() && course_of(each) == Course::harmed)
@@ -184,7 +183,7 @@ class ReturnsToNormal final : public Invariant {
 
   // The writes of a probe can trigger work that happens once, such as a compaction. Replicas
   // reach such a threshold at about the same time, and so in consecutive probes. Bytes therefore
-  // count as harm only if a host repeats them, or if more probes are costly than there are members.
+  // count as harm only if a host repeats them, or if they outlast one burst for each member.
   [[nodiscard]] Course course_of(const Measure& measure) const {
     const Probe& first = probes().front();
     for (std::size_t index = 1; index < probes().size(); ++index) {
@@ -195,6 +194,11 @@ class ReturnsToNormal final : public Invariant {
         return Course::harmed;
     }
     return Course::undecided;
+  }
+
+  [[nodiscard]] bool any_is(Course course) const {
+    return std::ranges::any_of(kMeasures,
+                               [&](const Measure& each) { return course_of(each) == course; });
   }
 
   // Background work such as a periodic scan grows with the data, which the first probe did not
@@ -279,7 +283,8 @@ class ReturnsToNormal final : public Invariant {
                 "  - { write: key-1 }\n"
                 "  - { crash: node-3, for: 30s }\n"
                 "check: [returns-to-normal]",
-     .blind_spot = "harm that ends within `within`, that needs more load than the probe, or that "
+     .blind_spot = "harm that has ceased at one of the later probes, that needs more load than the "
+                   "probe, or that "
                    "affects less than a fifth of the operations",
      .rank = Rank::core},
     true,

@@ -65,7 +65,7 @@ struct Probed {
 
 }  // namespace
 
-TEST_CASE("returns-to-normal needs both later probes to be worse in the same way") {
+TEST_CASE("returns-to-normal needs the later probes to be worse in the same way") {
   const std::pair<Shape, std::string> harms[] = {
       {{.read = 101ms}, "slow-reads"},
       {{.write = 101ms}, "slow-writes"},
@@ -122,6 +122,16 @@ TEST_CASE("returns-to-normal accepts one burst of bytes on each node, but not a 
       run.probes.push_back(probe_at(run.probes.back().ended.time_since_epoch() + 1min, shape));
     }
     CHECK(run.code() == (is_harmed ? "more-disk-writes" : ""));
+  }
+}
+
+TEST_CASE("returns-to-normal does not pass a run that ends while its probes are still worse") {
+  const Shape costly{.node_bytes = 1'000'000};
+  for (const std::size_t count : {2U, 3U}) {
+    Probed run(costly, costly);
+    run.probes.resize(count);
+    CHECK(run.code().empty());
+    CHECK(run.story.judged(kName) == 0);
   }
 }
 
