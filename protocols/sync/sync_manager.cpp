@@ -257,6 +257,7 @@ void SyncManager::on_local(const LocalEvent& event) {
               std::ranges::any_of(impl_->mechanisms, &Mechanism::repairs_on_change));
         if constexpr (std::is_same_v<Event, local::RepairOrdered>) impl_->on_repair_ordered();
         if constexpr (std::is_same_v<Event, local::ClusterChanged>) {
+          impl_->hint_taker.retry_probes();
           if (impl_->hints) impl_->hints->on_cluster_changed(what);
           if (impl_->handover) impl_->handover->on_cluster_changed();
           impl_->resume_order();

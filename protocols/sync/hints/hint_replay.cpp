@@ -492,13 +492,18 @@ void HintReplay::on_io(const IoDone& done) {
 void HintTaker::on_store_ready() {
   for (const auto& [key, message] : std::exchange(early_, {}))
     (void)on_delivery(key.first, message);
+  retry_probes();
+}
+
+void HintTaker::retry_probes() {
   for (const auto& [key, probe] : std::exchange(early_probes_, {}))
     (void)on_probe(key.first, probe);
 }
 
 bool HintTaker::on_probe(Address from, const HintProbe& probe) {
   if (is_client(from)) return false;
-  if (!context_.store.ready()) {
+  // Without a map this node takes no hints, so an answer would only have them all sent again.
+  if (!context_.store.ready() || context_.map().partition_count() == 0) {
     if (early_probes_.size() < Outbox::kAnswersMax) early_probes_[{from, probe.owner}] = probe;
   } else if (!answers_.full()) {
     // Behind the answers to earlier hints, which then need not be sent again.

@@ -165,6 +165,7 @@ class HintTaker {
   [[nodiscard]] bool on_probe(Address from, const HintProbe& probe);
   void on_store_durable() { answers_.on_durable(); }
   void on_store_ready();
+  void retry_probes();  // Call it when a map may have arrived.
 
  private:
   SyncContext& context_;
