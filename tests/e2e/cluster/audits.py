@@ -190,6 +190,12 @@ timeline: [write: a1..a40, {{ at: 5s, promote: node-4 }}, {{ at: {time}, crash: 
     def test_service_may_wait_for_the_round_trips_of_a_snapshot(self):
         self.holds("found/slow_snapshot")
 
+    def test_an_idle_cluster_may_replace_a_snapshot_that_arrived_outdated(self):
+        self.holds("found/second_snapshot")
+
+    def test_hints_are_not_sent_again_to_a_node_without_a_map(self):
+        self.holds("found/hints_without_map")
+
     def test_a_fenced_read_may_wait_for_the_queue_of_repairs(self):
         self.holds("found/long_repair_queue")
 

@@ -13,6 +13,9 @@ namespace rejoin::sim::invariants::idle_cluster_is_quiet {
 
 namespace {
 
+// A snapshot whose transfer began before the last operation may have to be followed by a newer one.
+constexpr std::size_t kSnapshotsMax = 2;
+
 class IdleClusterIsQuiet final : public Invariant {
  public:
   explicit IdleClusterIsQuiet(const Params& params)
@@ -62,14 +65,19 @@ class IdleClusterIsQuiet final : public Invariant {
 
   // Recovery may take any time, as long as it does not repeat itself.
   bool is_work(const FactEvent& event, const World& world) {
-    if (const auto* invoked = std::get_if<fact::OperationInvoked>(&event.fact))
-      return !invoked->operation.direct;
+    if (const auto* invoked = std::get_if<fact::OperationInvoked>(&event.fact)) {
+      if (invoked->operation.direct) return false;
+      copies_.clear();  // The operation can make them out of date.
+      snapshots_.clear();
+      return true;
+    }
     if (const auto* removed = std::get_if<fact::MemberRemoved>(&event.fact))
       return !world.node(removed->node).up || world.ledger().drains(removed->node);
     const MonotonicTime disturbed = aftermath().machines->core().disturbed;
     if (std::exchange(disturbed_, disturbed) != disturbed) {
       done_.clear();
       copies_.clear();
+      snapshots_.clear();
       repairs_.clear();
       detections_.clear();
     }
@@ -88,8 +96,10 @@ class IdleClusterIsQuiet final : public Invariant {
     if (const auto* repaired = std::get_if<fact::RepairCompleted>(&event.fact))
       return repaired->claims && repairs_[{node, repaired->partition}]++ <=
                                      aftermath().schedule->node.sync.mechanisms.size();
-    if (const auto* installed = std::get_if<fact::SnapshotInstalled>(&event.fact))
-      return copies_.emplace(node, installed->group).second;
+    if (const auto* installed = std::get_if<fact::SnapshotInstalled>(&event.fact)) {
+      std::set<LogIndex>& indexes = snapshots_[{node, installed->group}];
+      return indexes.insert(installed->index).second && indexes.size() <= kSnapshotsMax;
+    }
     if (const auto* copy = std::get_if<fact::FullCopyBegun>(&event.fact))
       return copies_.emplace(copy->follower, group_of_partition(copy->partition)).second;
     return is_any<fact::OperationAbandoned>(event.fact);
@@ -175,9 +185,10 @@ class IdleClusterIsQuiet final : public Invariant {
   Duration watch_;
   MonotonicTime worked_{};
   MonotonicTime disturbed_{};
-  std::set<std::pair<NodeId, GroupId>> copies_;                // since then
-  std::set<std::tuple<NodeId, PartitionId, RequestId>> done_;  // likewise
-  std::set<std::pair<NodeId, NodeId>> detections_;             // likewise
+  std::set<std::pair<NodeId, GroupId>> copies_;                         // since then
+  std::set<std::tuple<NodeId, PartitionId, RequestId>> done_;           // likewise
+  std::set<std::pair<NodeId, NodeId>> detections_;                      // likewise
+  std::map<std::pair<NodeId, GroupId>, std::set<LogIndex>> snapshots_;  // likewise
   // Each mechanism may repair a replica once, and so may a move.
   std::map<std::pair<NodeId, PartitionId>, std::size_t> repairs_;
 };

@@ -51,4 +51,27 @@ TEST_CASE("idle-cluster-is-quiet allows passes, but no endless repair") {
   });
 }
 
+TEST_CASE("idle-cluster-is-quiet allows a second snapshot only if it is newer") {
+  FakeMachines machines;
+  check_audit("idle-cluster-is-quiet", "copy", [&](Story& story, bool is_right) {
+    machines.attach(story).at(10s).tell(
+        2, fact::SnapshotInstalled{kClusterGroup, LogIndex(8), Term(1)});
+    story.at(3min).tell(
+        2, fact::SnapshotInstalled{kClusterGroup, LogIndex(is_right ? 9 : 8), Term(1)});
+    story.at(5min).end(machines.aftermath());
+  });
+}
+
+TEST_CASE("idle-cluster-is-quiet forbids a third snapshot") {
+  FakeMachines machines;
+  check_audit("idle-cluster-is-quiet", "copy", [&](Story& story, bool is_right) {
+    machines.attach(story).at(10s).tell(
+        2, fact::SnapshotInstalled{kClusterGroup, LogIndex(8), Term(1)});
+    story.at(20s).tell(2, fact::SnapshotInstalled{kClusterGroup, LogIndex(9), Term(1)});
+    story.at(3min).tell(is_right ? 3 : 2,
+                        fact::SnapshotInstalled{kClusterGroup, LogIndex(10), Term(1)});
+    story.at(5min).end(machines.aftermath());
+  });
+}
+
 }  // namespace rejoin::sim::audits_test::idle_cluster_is_quiet_test
