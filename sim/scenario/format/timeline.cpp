@@ -461,6 +461,26 @@ bool ScheduleReader::is_known_action(std::string_view key) const {
          find_plugin(vocabulary_.faults, key) != nullptr;
 }
 
+namespace {
+
+// For `{ restart: node-1, wipe: true }`. Empty if no fault of the step has such a parameter.
+std::string hint_for_fault_parameter(const Entry& entry, const Tree& step,
+                                     const Vocabulary& vocabulary) {
+  for (const Entry& action : step.entries) {
+    const auto* const fault = find_plugin(vocabulary.faults, action.key);
+    if (fault == nullptr) continue;
+    for (const auto& param : fault->params) {
+      if (!same_name(param.name, entry.key)) continue;
+      const bool has_target = fault->params.front().name == "target" && param.name != "target";
+      return "`" + entry.key + "` is a parameter of `" + action.key + "`: write `" + action.key +
+             ": { " + (has_target ? "target: ..., " : "") + entry.key + ": ... }`";
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
 void ScheduleReader::unknown_action(const Entry& entry, const Tree& step) {
   auto known = known_keys(kStep, known_keys(kOperationKeys, names_of(vocabulary_.faults)));
   known = known_keys(kOperateOptions, known_keys(kFaultOptions, std::move(known)));
@@ -475,6 +495,7 @@ void ScheduleReader::unknown_action(const Entry& entry, const Tree& step) {
     stray = "indent the parameters of `" + empty->key + "` further than that key";
   }
   if (stray.empty() && find_named(kOperate, entry.key)) stray = hint_for_operation_key(entry, step);
+  if (stray.empty()) stray = hint_for_fault_parameter(entry, step, vocabulary_);
   const bool is_like_fault =
       find_plugin(vocabulary_.faults, nearest_name(entry.key, known)) != nullptr;
   problems_.add(

@@ -115,6 +115,17 @@ TEST_CASE("the name of a site is corrected to its selector") {
   }
 }
 
+TEST_CASE("a parameter written beside its fault is told where it belongs") {
+  for (const std::string keys : {"restart: node-1, wipe: true", "wipe: true, restart: node-1"}) {
+    CAPTURE(keys);
+    CHECK(complaints(with_steps("  - { " + keys + " }\n"))
+              .find("write `restart: { target: ..., wipe: ... }`") != std::string::npos);
+  }
+  CHECK(complaints(with_steps("  - restart: { target: node-1, wipe: true }\n")).empty());
+  CHECK(complaints(with_steps("  - { crash: node-1, wipe: true }\n")).find("parameter of") ==
+        std::string::npos);
+}
+
 TEST_CASE("a mistyped key of a step is no second action") {
   const std::string told = complaints(with_steps("  - { label: T0, att: 3s, crash: node-1 }\n"));
   CHECK(told.find("unknown action or key `att` in a step") != std::string::npos);
