@@ -2,9 +2,12 @@
 // open file description, and those of flock(2). The two families do not see each other.
 #pragma once
 
+#include <sys/sysmacros.h>
+
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "sim/linux/descriptors/open_file.hpp"
@@ -28,7 +31,13 @@ class FileLocks {
   struct Key {
     std::uint64_t device = 0;
     std::uint64_t inode = 0;
-    auto operator<=>(const Key&) const = default;
+    // A file keeps its locks when a rename takes it out of /data. The partitions share one range
+    // of inode numbers, so only the other devices matter.
+    [[nodiscard]] std::pair<std::uint64_t, std::uint64_t> identity() const {
+      return {major(device) == 0 ? device : UINT64_MAX, inode};
+    }
+    auto operator<=>(const Key& other) const { return identity() <=> other.identity(); }
+    bool operator==(const Key& other) const { return identity() == other.identity(); }
   };
   struct Request {
     Waiter waiter{};

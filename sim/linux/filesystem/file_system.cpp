@@ -1,4 +1,4 @@
-// Builds the tree at power-on, and reads it. The changes are in tree_changes.cpp.
+// Recovers the tree at power-on, and reads it. The changes are in tree_changes.cpp.
 #include "sim/linux/filesystem/file_system.hpp"
 
 #include <dirent.h>
@@ -9,24 +9,10 @@
 
 #include "model/hash.hpp"
 #include "sim/linux/filesystem/inotify.hpp"
-#include "sim/linux/filesystem/path_resolution.hpp"
 
 namespace rejoin::sim::real {
 
 namespace {
-
-// The entries in memory, each directory before its own. The first is `root`.
-std::vector<DentryPtr> entries_from(const DentryPtr& root) {
-  std::vector<DentryPtr> out;
-  for (std::vector<DentryPtr> left = {root}; !left.empty();) {
-    const Inode& inode = *out.emplace_back(std::move(left.back()))->inode;
-    left.pop_back();
-    for (auto at = inode.entries.rbegin(); at != inode.entries.rend(); ++at) {
-      if (at->second) left.push_back(at->second);
-    }
-  }
-  return out;
-}
 
 void count_links(const DentryPtr& root) {
   const std::vector<DentryPtr> all = entries_from(root);
@@ -51,34 +37,12 @@ void load_inode(Inode& inode, const StoredInode& stored) {
 
 FileSystem::FileSystem(const Options& options, Storage& storage)
     : storage_(storage),
-      host_(options.app_folder, options.mounts, options.root),
+      host_(options.app_folder, options.root, options.initial_time),
       seed_(options.seed),
-      read_only_(options.read_only),
       reported_(options.reported),
       root_(std::make_shared<Dentry>()) {
-  root_->inode = HostView::initial_inode("/", S_IFDIR | 0755);
-  root_->inode->origin = "/";
-  for (const char* const path : {"/proc", "/sys", "/dev"}) {
-    add_initial(path, S_IFDIR | 0555)->inode->mount = Mount::special;
-  }
-  add_initial("/dev/shm", S_IFDIR | 01777)->inode->mount = Mount::shared_memory;
-  add_initial("/tmp", S_IFDIR | 01777);
-  add_initial("/var/tmp", S_IFDIR | 01777);
-  add_initial("/run", S_IFDIR | 0755);
-  for (const std::string& path : options.shown) {
-    const auto seen = resolve(*this, path);
-    if (path.empty() || (seen && !(*seen)->inode->origin.empty())) continue;
-    (seen ? *seen : add_initial(path, S_IFDIR | 0755))->inode->origin = path;
-  }
-  add_initial(std::string(kDataFolder), S_IFDIR | 0755);
-  add_initial(std::string(kAppFolder), S_IFDIR | 0755)->inode->origin = kAppFolder;
-  for (const auto& [path, tree] : options.mounts)
-    add_initial(path, S_IFDIR | 0755)->inode->origin = path;
-  for (const auto& [path, text] : options.texts) {
-    Inode& file = *add_initial(path, S_IFREG | 0644)->inode;
-    file.contents = Contents::in_memory(text);
-    file.contents->modified = file.attributes.modified;
-  }
+  add_initial_tree(options);
+  assign_partitions(root_);
   count_links(root_);
 }
 
@@ -88,23 +52,10 @@ FileSystem::~FileSystem() {
   for (; !all.empty(); all.pop_back()) all.back()->inode->entries.clear();
 }
 
-// Puts an empty file or directory in the place of whatever is at `path`.
-DentryPtr FileSystem::add_initial(const std::string& path, ::mode_t mode) {
-  const std::size_t slash = path.rfind('/');
-  const std::string above = path.substr(0, slash);
-  const auto found = resolve(*this, above + '/');
-  const DentryPtr parent = found ? *found : add_initial(above, S_IFDIR | 0755);
-  const std::string name = path.substr(slash + 1);
-  if (name.empty() || name == ".") return parent;
-  if (name == "..") return parent->parent ? parent->parent : parent;
-  DentryPtr& entry = parent->inode->entries[name];
-  if (entry) {
-    for (const DentryPtr& each : entries_from(entry)) each->inode->entries.clear();
+void FileSystem::assign_partitions(const DentryPtr& top) {
+  for (const DentryPtr& each : entries_from(top)) {
+    if (each->parent) each->inode->partition = mounts_.partition_at(*each->parent, each->name);
   }
-  entry = std::make_shared<Dentry>(
-      Dentry{.parent = parent, .name = name, .inode = HostView::initial_inode(path, mode)});
-  if (parent->inode->mount == Mount::shared_memory) entry->inode->mount = Mount::shared_memory;
-  return entry;
 }
 
 // ---- Recovery ------------------------------------------------------------------------------
@@ -161,6 +112,7 @@ void FileSystem::rebuild(const std::map<InodeId, StoredInode>& stored) {
     const bool is_gone = each->parent && child(each->parent, each->name) != each;
     if (is_gone) each->inode->entries.clear();
   }
+  assign_partitions(root_);
   count_links(root_);
 }
 
@@ -173,6 +125,8 @@ DentryPtr FileSystem::child(const DentryPtr& directory, std::string_view name) {
   auto found = host_.find(join_path(inode.origin, name));
   if (!found) return nullptr;
   if (found->is_directory()) ++inode.links;
+  found->mount = inode.mount;
+  found->partition = inode.partition;
   auto entry = std::make_shared<Dentry>(
       Dentry{.parent = directory, .name = std::string(name), .inode = std::move(found)});
   inode.entries.emplace(name, entry);
@@ -212,6 +166,7 @@ OrErrno<std::shared_ptr<Contents>> FileSystem::contents(const DentryPtr& file, b
 }
 
 void FileSystem::note_moved(const Dentry& old, const DentryPtr& entry) {
+  assign_partitions(entry);
   notify_directory(old, IN_MOVED_FROM, ++last_cookie_);
   notify_directory(*entry, IN_MOVED_TO, last_cookie_);
   for (const DentryPtr& each : entries_from(entry)) {

@@ -15,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,7 @@
 #include "sim/linux/filesystem/file_locks.hpp"
 #include "sim/linux/filesystem/host_view.hpp"
 #include "sim/linux/filesystem/inode.hpp"
+#include "sim/linux/filesystem/mount_table.hpp"
 
 namespace rejoin::sim::real {
 
@@ -29,15 +31,26 @@ inline constexpr std::string_view kDataFolder = "/data";  // the node's own
 
 class FileSystem {
  public:
+  // A writable mount. Its changes go to the node's disk, as all others do.
+  struct Volume {
+    std::string source{};     // the host's directory or file whose content it starts with
+    bool shows_root = false;  // without a source, it starts with what `root` has at its path
+  };
+  // The keys of the maps are absolute paths of the guest, and may lie below each other. At the same
+  // path, a volume wins over a mount, and both win over a text.
   struct Options {
-    std::string app_folder{};                    // the host's path of the scenario's directory
+    std::string app_folder{};  // the host's path of /app; empty: /app is that of `root`
     std::map<std::string, std::string> texts{};  // files that exist from the start
     std::vector<std::string> shown{};            // host directories to show even below /tmp or /run
-    std::map<std::string, std::string> mounts{};  // host directories, by the guest's path
+    std::map<std::string, std::string> mounts{};  // directories and files of the host
     std::uint64_t seed = 0;                       // of the order of directory listings
     std::vector<std::string> read_only{};         // those of `mounts` that cannot be changed
     std::string reported{};  // *.jsonl below this directory are Inode::is_reported
     std::string root{};      // the host's directory that is the guest's /; empty: the host's own
+    std::map<std::string, Volume> volumes{};
+    std::string workdir{};    // a directory that is created if it is missing
+    bool mounts_data = true;  // whether /data has its own device even if it is no volume
+    Nanoseconds initial_time = kInitialFileTime;  // of the files that exist from the start
   };
   FileSystem(const Options& options, Storage& storage);
   FileSystem(const FileSystem&) = delete;
@@ -85,24 +98,36 @@ class FileSystem {
 
   [[nodiscard]] Storage& storage() { return storage_; }
   [[nodiscard]] const std::string& host_root() const { return host_.root(); }
+  [[nodiscard]] const MountTable& mounts() const { return mounts_; }
   [[nodiscard]] FileLocks& locks() { return locks_; }
 
  private:
+  // initial_tree.cpp
+  // Only the files of `root`.
+  FileSystem(std::string root, Storage& storage);
+  void add_initial_tree(const Options& options);
+  [[nodiscard]] std::string source_in_root(const std::string& path) const;
+  void add_standard_directories(const Options& options);
+  void add_mount(const std::string& path, const std::string& source,
+                 std::optional<DiskMount::Kind> kind);
   DentryPtr add_initial(const std::string& path, ::mode_t mode);
+
+  void assign_partitions(const DentryPtr& top);
   void note_moved(const Dentry& old, const DentryPtr& entry);
   void rebuild(const std::map<InodeId, StoredInode>& stored);
   [[nodiscard]] int copy_up(const DentryPtr& entry);
+  [[nodiscard]] int import(const DentryPtr& entry);
   [[nodiscard]] OrErrno<std::shared_ptr<Inode>> make_inode(const DentryPtr& directory,
                                                            const std::string& name,
                                                            Attributes attributes, Nanoseconds now);
-  [[nodiscard]] static int check_removal(const Dentry& entry, bool is_directory);
+  [[nodiscard]] int check_removal(const Dentry& entry, bool is_directory) const;
   [[nodiscard]] int check_rename(const Dentry& from, const Dentry& directory, const Dentry* to,
                                  bool exchanges) const;
 
   Storage& storage_;
-  const HostView host_;
+  HostView host_;
+  MountTable mounts_;
   const std::uint64_t seed_;
-  const std::vector<std::string> read_only_;
   const std::string reported_;
   FileLocks locks_;
   DentryPtr root_;

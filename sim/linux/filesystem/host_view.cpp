@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <climits>
@@ -17,20 +18,10 @@ namespace rejoin::sim::real {
 
 namespace {
 
-// 2023-01-01: before the wall time of any run, and late enough for ZIP archives.
-constexpr Nanoseconds kInitialFileTime = 1'672'531'200 * kSecond;
-
 // From 2^62, which keeps it apart from the ids that Storage gives out, to below 2^63.
 InodeId id_of_origin(const std::string& origin) {
   constexpr InodeId kRootId = 2;  // as in ext4
   return origin == "/" ? kRootId : (hash64(origin) >> 2U) | (InodeId{1} << 62U);
-}
-
-// Results of earlier runs, and Python's caches, exist in one checkout and not in another.
-bool is_left_out(std::string_view origin) {
-  if (origin == "/etc/ld.so.preload") return true;  // libraries that no program has asked for
-  return is_at_or_below(origin, kAppFolder) &&
-         (origin.substr(kAppFolder.size()) == "/results" || origin.ends_with("/__pycache__"));
 }
 
 // A package manager gives a file the time in its archive, in whole seconds, and Python validates
@@ -63,13 +54,13 @@ std::string python_source_of(const std::string& origin) {
 
 // A cache records the time of its source (PEP 552). It must agree with the time that the guest
 // sees, or each node would compile everything that pip has installed again.
-void redate_python_cache(std::string& cache, const struct ::stat& source) {
+void redate_python_cache(std::string& cache, const struct ::stat& source, Nanoseconds time) {
   std::array<std::uint32_t, 3> header{};  // magic number, flags, time
   if (cache.size() < sizeof header) return;
   std::memcpy(header.data(), cache.data(), sizeof header);
   if (header[1] != 0) return;  // validated by a hash
   const bool is_current = header[2] == static_cast<std::uint32_t>(source.st_mtim.tv_sec);
-  header[2] = is_current ? static_cast<std::uint32_t>(kInitialFileTime / kSecond) : 0;
+  header[2] = is_current ? static_cast<std::uint32_t>(time / kSecond) : 0;
   std::memcpy(cache.data(), header.data(), sizeof header);
 }
 
@@ -85,30 +76,45 @@ std::string canonical_host_path(const std::string& path) {
   return ::realpath(path.c_str(), out.data()) == nullptr ? path : out.data();
 }
 
-HostView::HostView(const std::string& app_folder, std::map<std::string, std::string> mounts,
-                   std::string root)
-    : app_folder_(canonical_host_path(app_folder)),
-      app_folder_as_given_(app_folder.starts_with('/') ? app_folder : app_folder_),
-      mounts_(std::move(mounts)),
-      root_(std::move(root)) {}
-
-std::string HostView::host_path(const std::string& origin) const {
-  for (const auto& [mount, tree] : mounts_) {
-    if (is_at_or_below(origin, mount)) return tree + origin.substr(mount.size());
-  }
-  if (!is_at_or_below(origin, kAppFolder)) return root_ + origin;
-  return app_folder_.empty() ? "" : app_folder_ + origin.substr(kAppFolder.size());
+HostView::HostView(const std::string& app_folder, std::string root, Nanoseconds initial_time)
+    : app_folder_as_given_(app_folder.starts_with('/') ? app_folder : ""),
+      root_(std::move(root)),
+      initial_time_(initial_time) {
+  if (!app_folder.empty()) add_mount(std::string(kAppFolder), canonical_host_path(app_folder));
 }
 
-std::shared_ptr<Inode> HostView::initial_inode(const std::string& path, ::mode_t mode) {
+const HostView::Mounts::value_type* HostView::mount_of(std::string_view origin) const {
+  // A path sorts after the directories above it.
+  const auto found = std::find_if(mounts_.rbegin(), mounts_.rend(), [origin](const auto& each) {
+    return is_at_or_below(origin, each.first);
+  });
+  return found == mounts_.rend() ? nullptr : &*found;
+}
+
+std::string HostView::host_path(const std::string& origin) const {
+  const auto* const mount = mount_of(origin);
+  return mount == nullptr ? root_ + origin : mount->second + origin.substr(mount->first.size());
+}
+
+// Results of earlier runs, and Python's caches, exist in one checkout and not in another.
+bool HostView::is_left_out(std::string_view origin) const {
+  if (origin == "/etc/ld.so.preload") return true;  // libraries that no program has asked for
+  if (!is_at_or_below(origin, kAppFolder)) return false;
+  if (origin.substr(kAppFolder.size()) != "/results" && !origin.ends_with("/__pycache__")) {
+    return false;
+  }
+  return mount_of(origin) != nullptr && !mounts_.contains(std::string(origin));
+}
+
+std::shared_ptr<Inode> HostView::initial_inode(const std::string& path, ::mode_t mode) const {
   auto out = std::make_shared<Inode>();
   out->id = id_of_origin(path);
   out->links = S_ISDIR(mode) ? 2 : 1;
   out->attributes = {.mode = mode,
-                     .accessed = kInitialFileTime,
-                     .modified = kInitialFileTime,
-                     .changed = kInitialFileTime,
-                     .created = kInitialFileTime};
+                     .accessed = initial_time_,
+                     .modified = initial_time_,
+                     .changed = initial_time_,
+                     .created = initial_time_};
   return out;
 }
 
@@ -116,14 +122,14 @@ std::string HostView::link_target(const std::string& origin) const {
   std::string target(PATH_MAX, '\0');
   const ::ssize_t size = ::readlink(host_path(origin).c_str(), target.data(), target.size());
   target.resize(size < 0 ? 0 : static_cast<std::size_t>(size));
-  for (const auto& [mount, tree] : mounts_) {
+  for (auto each = mounts_.rbegin(); each != mounts_.rend(); ++each) {
+    const auto& [mount, tree] = *each;
     if (is_at_or_below(origin, mount) && is_at_or_below(target, tree)) {
       return target.replace(0, tree.size(), mount);
     }
   }
-  if (!is_at_or_below(origin, kAppFolder)) return target;
-  for (const std::string* const folder : {&app_folder_, &app_folder_as_given_}) {
-    if (is_at_or_below(target, *folder)) return target.replace(0, folder->size(), kAppFolder);
+  if (is_at_or_below(origin, kAppFolder) && is_at_or_below(target, app_folder_as_given_)) {
+    target.replace(0, app_folder_as_given_.size(), kAppFolder);
   }
   return target;
 }
@@ -150,7 +156,7 @@ OrErrno<std::shared_ptr<Contents>> HostView::open(const std::string& origin) con
     return contents;
   }
   std::string cache = contents->read(0, contents->size());
-  redate_python_cache(cache, about);
+  redate_python_cache(cache, about, initial_time_);
   return Contents::in_memory(cache);
 }
 

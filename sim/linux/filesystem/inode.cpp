@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "sim/linux/filesystem/mount_table.hpp"
+
 namespace rejoin::sim::real {
 
 namespace {
@@ -13,9 +15,9 @@ constexpr std::uint64_t kInodeBlock = 4096;
 constexpr std::size_t kInlineTargetMax = 59;  // ext4 keeps a shorter link in the inode
 
 // MariaDB syncs nothing that lies on the same device as /dev/shm.
-::dev_t device_of(Mount mount) {
-  if (mount == Mount::disk) return makedev(8, 1);
-  return mount == Mount::shared_memory ? makedev(0, 26) : makedev(0, 1);
+::dev_t device_of(const Inode& inode) {
+  if (inode.mount == Mount::disk) return device_of_partition(inode.partition);
+  return makedev(0, inode.mount == Mount::shared_memory ? kSharedMemoryMinor : 1);
 }
 
 }  // namespace
@@ -40,7 +42,7 @@ FileStatus Inode::status() const {
                  .id = id,
                  .links = links,
                  .modified = current.modified,
-                 .device = device_of(mount),
+                 .device = device_of(*this),
                  .accessed = current.accessed,
                  .changed = current.changed,
                  .created = current.created,
@@ -93,6 +95,18 @@ bool Dentry::is_within(const Dentry& other) const {
   const Dentry* at = this;
   while (at != nullptr && at != &other) at = at->parent.get();
   return at != nullptr;
+}
+
+std::vector<DentryPtr> entries_from(const DentryPtr& top) {
+  std::vector<DentryPtr> out;
+  for (std::vector<DentryPtr> left = {top}; !left.empty();) {
+    const Inode& inode = *out.emplace_back(std::move(left.back()))->inode;
+    left.pop_back();
+    for (auto at = inode.entries.rbegin(); at != inode.entries.rend(); ++at) {
+      if (at->second) left.push_back(at->second);
+    }
+  }
+  return out;
 }
 
 std::string join_path(std::string_view directory, std::string_view name) {

@@ -37,6 +37,9 @@ enum class Mount : std::uint8_t {
   special,  // /proc, /sys and /dev, and files without a name, such as pipes
 };
 
+// An index into the MountTable. 0 is the root.
+using Partition = std::uint32_t;
+
 struct Inode {
   Inode() = default;
   Inode(const Inode&) = delete;
@@ -45,6 +48,7 @@ struct Inode {
 
   InodeId id = 0;
   Mount mount = Mount::disk;
+  Partition partition = 0;
   Attributes attributes{};
   std::uint64_t links = 1;     // names; a directory also counts `.` and each `..`
   Storage* storage = nullptr;  // null until the node creates or changes it on its disk
@@ -97,6 +101,9 @@ struct DirectoryEntry {
   std::uint64_t id = 0;
   unsigned char type = 0;  // DT_REG and so on
 };
+
+// The entries in memory, each directory before its own. The first is `top`.
+[[nodiscard]] std::vector<DentryPtr> entries_from(const DentryPtr& top);
 
 [[nodiscard]] std::string join_path(std::string_view directory, std::string_view name);
 

@@ -47,7 +47,8 @@ class PathWalk {
 
   OrErrno<Place> run(const DentryPtr& start, std::string_view path, LastLink last) {
     if (restricts(RESOLVE_BENEATH | RESOLVE_IN_ROOT)) root_ = start;
-    mount_ = (path.starts_with('/') ? root_ : start)->inode->mount;
+    if (restricts(RESOLVE_NO_XDEV))
+      device_ = (path.starts_with('/') ? root_ : start)->inode->status().device;
     auto place = walk(start, path, last);
     const bool needs_directory = place && place->has_trailing_slash && last != LastLink::keep;
     if (needs_directory && place->entry && !place->entry->inode->is_directory()) {
@@ -59,7 +60,7 @@ class PathWalk {
  private:
   [[nodiscard]] bool restricts(std::uint64_t flags) const { return (restrictions_ & flags) != 0; }
   [[nodiscard]] bool leaves_mount(const DentryPtr& entry) const {
-    return restricts(RESOLVE_NO_XDEV) && entry && entry->inode->mount != mount_;
+    return restricts(RESOLVE_NO_XDEV) && entry && entry->inode->status().device != device_;
   }
 
   OrErrno<Place> walk(DentryPtr start, std::string_view path, LastLink last) {
@@ -146,7 +147,7 @@ class PathWalk {
   const GuestThread* const thread_ = nullptr;
   const std::uint64_t restrictions_ = 0;
   DentryPtr root_;
-  Mount mount_ = Mount::disk;
+  ::dev_t device_ = 0;  // with RESOLVE_NO_XDEV
   int followed_ = 0;
 };
 

@@ -23,10 +23,6 @@ int check_creation(const Dentry& directory) {
   return permits && directory.inode->mount != Mount::special ? 0 : -EACCES;
 }
 
-bool is_mount_point(const Dentry& entry) {
-  return entry.inode->mount != entry.parent->inode->mount;
-}
-
 void mark_changed(Inode& inode, Nanoseconds now) {
   inode.attributes = inode.current_attributes();
   inode.attributes.changed = now;
@@ -65,12 +61,15 @@ void unlink_entry(Dentry& entry, Nanoseconds now) {
 
 }  // namespace
 
-// Gives Storage an inode that has so far only been read, and the directories above it.
+// Before a change of the entry.
 int FileSystem::copy_up(const DentryPtr& entry) {
+  return mounts_.is_read_only(*entry->inode) ? -EROFS : import(entry);
+}
+
+// Gives Storage an inode that has so far only been read, and the directories above it. Those may
+// be read-only, with a volume inside.
+int FileSystem::import(const DentryPtr& entry) {
   Inode& inode = *entry->inode;
-  for (const std::string& mount : read_only_) {
-    if (is_at_or_below(inode.origin, mount)) return -EROFS;
-  }
   const bool is_hosts_file = inode.is_regular() && !inode.contents;
   const bool stays_in_memory = inode.mount != Mount::disk || entry->is_removed;
   if (inode.storage != nullptr || !entry->parent || (stays_in_memory && !is_hosts_file)) return 0;
@@ -83,7 +82,7 @@ int FileSystem::copy_up(const DentryPtr& entry) {
   if (stays_in_memory) {
     inode.contents = Contents::in_memory(original->read(0, original->size()));
   } else {
-    if (const int error = copy_up(entry->parent)) return error;
+    if (const int error = import(entry->parent)) return error;
     if (inode.is_directory()) inode.attributes.target = inode.origin;
     const auto copy = storage_.import(
         inode.id, inode.attributes, entry->path(),
@@ -111,6 +110,7 @@ OrErrno<std::shared_ptr<Inode>> FileSystem::make_inode(const DentryPtr& director
   attributes.accessed = attributes.modified = attributes.changed = attributes.created = now;
   auto out = std::make_shared<Inode>();
   out->mount = directory->inode->mount;
+  out->partition = mounts_.partition_at(*directory, name);
   out->attributes = std::move(attributes);
   out->links = out->is_directory() ? 2 : 1;
   if (out->mount == Mount::disk) {
@@ -173,7 +173,7 @@ DentryPtr FileSystem::create_memfd(const std::string& name, Nanoseconds now) {
 int FileSystem::link(const DentryPtr& file, const DentryPtr& directory, const std::string& name,
                      Nanoseconds now) {
   Inode& inode = *file->inode;
-  if (inode.mount != directory->inode->mount) return -EXDEV;
+  if (mounts_.are_apart(inode, *directory->inode)) return -EXDEV;
   if (const int error = check_creation(*directory)) return error;
   if (inode.is_directory()) return -EPERM;
   if (inode.links == 0 && !inode.is_linkable) return -ENOENT;
@@ -193,15 +193,20 @@ int FileSystem::link(const DentryPtr& file, const DentryPtr& directory, const st
 // ---- Removing and renaming -----------------------------------------------------------------
 
 // The sticky bit never matters: the guest owns every directory in which it may write.
-int FileSystem::check_removal(const Dentry& entry, bool is_directory) {
+int FileSystem::check_removal(const Dentry& entry, bool is_directory) const {
   const Inode& directory = *entry.parent->inode;
   if (!directory.permits(W_OK | X_OK) || directory.mount == Mount::special) return -EACCES;
   if (entry.inode->is_directory() != is_directory) return is_directory ? -ENOTDIR : -EISDIR;
-  return is_mount_point(entry) ? -EBUSY : 0;
+  if (entry.inode->mount != directory.mount) return -EBUSY;
+  const DiskMount* const mount = mounts_.mounted_at(entry);
+  if (mount == nullptr || mount->kind == DiskMount::Kind::implicit) return 0;
+  // Unlike on Linux, a file that is a volume can be replaced, as servers do with their settings.
+  return mount->kind == DiskMount::Kind::volume && !is_directory ? 0 : -EBUSY;
 }
 
 int FileSystem::remove(const DentryPtr& entry, bool is_directory, Nanoseconds now) {
   if (const int error = check_removal(*entry, is_directory)) return error;
+  if (mounts_.is_read_only(*entry->parent->inode)) return -EROFS;
   if (is_directory && !list(*entry->inode).empty()) return -ENOTEMPTY;
   if (const int error = copy_up(entry->parent)) return error;
   unlink_entry(*entry, now);
@@ -239,6 +244,7 @@ int FileSystem::rename(const DentryPtr& from, const DentryPtr& directory, const 
   if (to && from->parent->is_within(*to)) return exchanges ? -EINVAL : -ENOTEMPTY;
   if (to && to->inode == from->inode) return 0;
   if (const int error = check_rename(*from, *directory, to.get(), exchanges)) return error;
+  if (mounts_.is_read_only(*directory->inode)) return -EROFS;
   for (const DentryPtr& each : {from, exchanges ? to : directory}) {
     if (const int error = copy_up(each)) return error;
   }

@@ -71,6 +71,12 @@ Outcome sys_fstat(Linux& /*os*/, GuestThread& /*thread*/, const AnyFd& file,
   return put_status(status_of(*file), to);
 }
 
+bool is_top_of_mount(Linux& os, const Dentry& entry) {
+  if (os.files().mounts().mounted_at(entry) != nullptr) return true;
+  return entry.inode->is_directory() &&
+         (!entry.parent || entry.parent->inode->status().device != entry.inode->status().device);
+}
+
 // The call may return more fields than `mask` asks for, and fewer (statx(2)).
 Outcome sys_statx(Linux& os, GuestThread& thread, int directory, const Path& path, StatFlags flags,
                   unsigned mask, const Out<struct ::statx>& to) {
@@ -88,7 +94,8 @@ Outcome sys_statx(Linux& os, GuestThread& thread, int directory, const Path& pat
     return result;
   };
   struct ::statx out {};
-  out.stx_mask = STATX_BASIC_STATS | (entry.inode->mount == Mount::special ? 0 : STATX_BTIME);
+  out.stx_mask =
+      STATX_BASIC_STATS | STATX_MNT_ID | (entry.inode->mount == Mount::special ? 0 : STATX_BTIME);
   out.stx_blksize = kBlock;
   out.stx_nlink = static_cast<std::uint32_t>(status.links);
   out.stx_uid = status.user;
@@ -106,8 +113,8 @@ Outcome sys_statx(Linux& os, GuestThread& thread, int directory, const Path& pat
   out.stx_dev_major = major(status.device);
   out.stx_dev_minor = minor(status.device);
   out.stx_attributes_mask = STATX_ATTR_MOUNT_ROOT;
-  const bool is_top = !entry.parent || entry.parent->inode->mount != entry.inode->mount;
-  if (is_top && entry.inode->is_directory()) out.stx_attributes = STATX_ATTR_MOUNT_ROOT;
+  out.stx_mnt_id = mount_id_of(status.device);
+  if (is_top_of_mount(os, entry)) out.stx_attributes = STATX_ATTR_MOUNT_ROOT;
   return to.put(out);
 }
 
@@ -131,6 +138,7 @@ Outcome put_file_system(Linux& os, const Dentry& entry, const Out<struct ::statf
   out.f_bsize = out.f_frsize = kBlock;
   out.f_namelen = NAME_MAX;
   out.f_flags = kFlagsAreValid | ST_RELATIME;
+  if (os.files().mounts().is_read_only(*entry.inode)) out.f_flags |= ST_RDONLY;
   out.f_fsid.__val[0] = static_cast<int>(entry.inode->status().device);
   if (entry.inode->mount == Mount::disk) {
     const Storage::Space space = os.files().storage().space();
@@ -164,6 +172,7 @@ Outcome sys_faccessat2(Linux& os, GuestThread& thread, int directory, const Path
                        AccessMode mode, Flags<kLookupFlags | AT_EACCESS> flags) {
   const auto entry = resolve(os, thread, directory, path.text, flags.value);
   if (!entry) return entry.error();
+  if (mode.has(W_OK) && os.files().mounts().is_read_only(*(*entry)->inode)) return -EROFS;
   return (*entry)->inode->permits(mode.value) ? 0 : -EACCES;
 }
 Outcome sys_faccessat(Linux& os, GuestThread& thread, int directory, const Path& path,
@@ -321,7 +330,7 @@ constexpr Syscall kRows[] = {
     full<sys_lstat>("lstat"),
     full<sys_fstat>("fstat"),
     full<sys_newfstatat>("newfstatat"),
-    full<sys_statx>("statx", "It returns the basic fields and the creation time."),
+    full<sys_statx>("statx", "It returns the basic fields, the creation time and the mount id."),
     partial<sys_statfs>("statfs", kFixedCounts),
     partial<sys_fstatfs>("fstatfs", kFixedCounts),
     rejected("ustat", ENOSYS, "It is obsolete: use statfs."),

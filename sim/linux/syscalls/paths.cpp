@@ -277,7 +277,7 @@ Outcome sys_renameat2(Linux& os, GuestThread& thread, int old_directory, const P
   if (!from) return from.error();
   const auto to = locate(os, thread, new_directory, new_path.text, LastLink::keep);
   if (!to) return to.error();
-  if (from->directory->inode->mount != to->directory->inode->mount) return -EXDEV;
+  if (os.files().mounts().are_apart(*from->directory->inode, *to->directory->inode)) return -EXDEV;
   if (!from->is_ordinary()) return -EBUSY;
   if (!to->is_ordinary()) return keeps ? -EEXIST : -EBUSY;
   if (!from->entry || (exchanges && !to->entry)) return -ENOENT;

@@ -11,6 +11,8 @@
 
 #include "sim/linux/descriptors/open_file.hpp"
 #include "sim/linux/descriptors/transfer.hpp"
+#include "sim/linux/filesystem/path_resolution.hpp"
+#include "sim/linux/kernel/linux.hpp"
 #include "sim/linux/syscalls/table.hpp"
 
 namespace rejoin::sim::real::read_write_calls {
@@ -203,14 +205,14 @@ Outcome sys_vmsplice(Linux& /*os*/, GuestThread& thread, const Fd& file, GuestAd
   return static_cast<long>(bytes.size());
 }
 
-Outcome sys_copy_file_range(Linux& /*os*/, GuestThread& thread, const Fd& from, Offset from_offset,
+Outcome sys_copy_file_range(Linux& os, GuestThread& thread, const Fd& from, Offset from_offset,
                             const Fd& to, Offset to_offset, std::size_t count, Flags<0> /*flags*/) {
   const FileStatus source = from->status();
   const FileStatus sink = to->status();
   if (S_ISDIR(source.mode) || S_ISDIR(sink.mode)) return -EISDIR;
   if (!S_ISREG(source.mode) || !S_ISREG(sink.mode)) return -EINVAL;
   if (!from->is_readable() || !to->is_writable() || (to->flags() & O_APPEND) != 0) return -EBADF;
-  if (source.device != sink.device) return -EXDEV;
+  if (os.files().mounts().are_apart(*entry_of(*from)->inode, *entry_of(*to)->inode)) return -EXDEV;
   const auto start =
       static_cast<std::uint64_t>(from_offset ? from_offset.value : from->seek(0, SEEK_CUR));
   const auto target =

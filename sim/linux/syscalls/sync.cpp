@@ -31,7 +31,7 @@ Outcome sys_sync(Linux& os, GuestThread& thread) {
 }
 
 Outcome sys_syncfs(Linux& os, GuestThread& thread, const Fd& file) {
-  const bool is_on_disk = file->status().device == os.files().root()->inode->status().device;
+  const bool is_on_disk = file->dentry && file->dentry->inode->mount == Mount::disk;
   return is_on_disk ? sync_disk(os, thread, -EIO) : Outcome(0);
 }
 

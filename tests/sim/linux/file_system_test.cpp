@@ -17,7 +17,7 @@ TEST_CASE("a file of the scenario shows nothing of its checkout") {
     REQUIRE(::chmod((folder->path() + "/given").c_str(), folder == &one ? 0444 : 0664) == 0);
     fs::create_symlink(folder->path() + "/given", folder->path() + "/link");
     fs::create_directory(folder->path() + "/results");
-    const HostView view(folder->path(), {});
+    const HostView view(folder->path());
     CHECK(view.list("/app").size() == 2);
     CHECK(view.find("/app/results") == nullptr);
     CHECK(view.find("/app/link")->attributes.target == "/app/given");

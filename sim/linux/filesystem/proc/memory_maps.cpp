@@ -45,6 +45,10 @@ DentryPtr find_host_file(FileSystem& files, const std::string& path) {
   for (std::size_t slash = 0; slash != std::string::npos; slash = path.find('/', slash + 1)) {
     if (DentryPtr entry = at(std::string(kAppFolder) + path.substr(slash))) return entry;
   }
+  for (const DiskMount& mount : files.mounts().all()) {
+    if (!is_at_or_below(path, mount.source)) continue;
+    if (DentryPtr entry = at(mount.origin + path.substr(mount.source.size()))) return entry;
+  }
   return at(path.starts_with(files.host_root()) ? path.substr(files.host_root().size()) : path);
 }
 

@@ -212,9 +212,9 @@ std::string descriptor_details(const Subject& subject) {
   const Descriptor& descriptor = *subject.process->files->entry(subject.number);
   OpenFile& file = *descriptor.file;
   const int flags = (file.flags() & ~O_CLOEXEC) | (descriptor.closes_on_exec ? O_CLOEXEC : 0);
-  return formatted("pos:\t%ld\nflags:\t0%o\nmnt_id:\t21\nino:\t%" PRIu64 "\n",
+  return formatted("pos:\t%ld\nflags:\t0%o\nmnt_id:\t%u\nino:\t%" PRIu64 "\n",
                    std::max(file.seek(0, SEEK_CUR), 0L), static_cast<unsigned>(flags),
-                   status_of(file).id) +
+                   mount_id_of(status_of(file).device), status_of(file).id) +
          file.details();
 }
 
@@ -239,18 +239,8 @@ constexpr Row kRows[] = {
           "cancelled_write_bytes: 0\n"),
     {"PID/limits", limits},
     {"PID/maps", maps_text},
-    fixed("PID/mountinfo",
-          "21 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw\n"
-          "22 21 0:22 / /proc rw,nosuid,nodev,noexec,relatime - proc proc rw\n"
-          "23 21 0:21 / /sys ro,nosuid,nodev,noexec,relatime - sysfs sysfs ro\n"
-          "24 21 0:5 / /dev rw,nosuid,relatime - tmpfs tmpfs rw\n"
-          "25 24 0:26 / /dev/shm rw,nosuid,nodev,relatime - tmpfs shm rw\n"),
-    fixed("PID/mounts",
-          "/dev/sda1 / ext4 rw,relatime 0 0\n"
-          "proc /proc proc rw,nosuid,nodev,noexec,relatime 0 0\n"
-          "sysfs /sys sysfs ro,nosuid,nodev,noexec,relatime 0 0\n"
-          "tmpfs /dev tmpfs rw,nosuid,relatime 0 0\n"
-          "shm /dev/shm tmpfs rw,nosuid,nodev,relatime 0 0\n"),
+    {"PID/mountinfo", mountinfo_text},
+    {"PID/mounts", mounts_text},
     {"PID/net/#", network},
     fixed("PID/oom_score", "0\n"),
     fixed("PID/oom_score_adj", "0\n"),

@@ -352,7 +352,7 @@ void open_standard_files(Linux& os, Descriptors& files, const StandardFiles& ins
   const auto empty_input = [&os] {
     const FileStatus status{.mode = S_IFCHR | 0666,
                             .id = special::inode_of("/dev/null"),
-                            .device = makedev(0, special::kDevMinor),
+                            .device = makedev(0, kDevMinor),
                             .user = 0,
                             .group = 0,
                             .special_device = special::kNull};

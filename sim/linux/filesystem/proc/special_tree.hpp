@@ -11,6 +11,7 @@
 
 #include "sim/linux/descriptors/open_file.hpp"
 #include "sim/linux/filesystem/inode.hpp"
+#include "sim/linux/filesystem/mount_table.hpp"
 
 namespace rejoin::sim::real::special {
 
@@ -60,15 +61,14 @@ inline constexpr ::dev_t kNull = 0x103, kZero = 0x105, kFull = 0x107, kRandom = 
 // Whether /dev/pts has this number.
 [[nodiscard]] bool has_terminal(Linux& os, int number);
 
-// The minor numbers of the file systems' st_dev.
-inline constexpr unsigned kProcMinor = 22, kSysMinor = 21, kDevMinor = 5;
-
 // The host's memory use differs from run to run, so every process reports these sizes.
 inline constexpr unsigned kVirtualKilobytes = 500'000, kResidentKilobytes = 20'000;
 
 [[nodiscard]] Nanoseconds uptime_of(const Linux& os);
 // "0-3\n".
 [[nodiscard]] std::string processor_list(const Subject& subject);
+[[nodiscard]] std::string mounts_text(const Subject& subject);
+[[nodiscard]] std::string mountinfo_text(const Subject& subject);
 [[nodiscard]] std::string maps_text(const Subject& subject);
 [[nodiscard]] std::string smaps_text(const Subject& subject);
 [[nodiscard]] std::string smaps_rollup_text(const Subject& subject);
