@@ -108,7 +108,8 @@ std::string as_tcp(const IpPacket& packet, const Segment& segment) {
       big_endian(segment.has(Segment::kAck) ? segment.ack : 0, 4) + big_endian(flags, 2) +
       big_endian(std::min(window, 0xffffU), 2) + big_endian(0, 2) +
       big_endian(segment.has(Segment::kUrgent) ? segment.urgent + 1 - segment.sequence : 0, 2);
-  return in_ip(packet, IPPROTO_TCP, header + options + std::string(segment.data), 16);
+  return in_ip({.from = packet.from, .to = packet.to, .hop_limit = segment.hop_limit}, IPPROTO_TCP,
+               header + options + std::string(segment.data), 16);
 }
 
 void add_record(PacketRequest& request, const std::string& bytes) {
@@ -134,6 +135,10 @@ void add_segment(PacketRequest& request, const IpPacket& packet, Segment rest) {
 
 }  // namespace
 }  // namespace packets
+
+std::string segment_on_wire(const IpPacket& packet, const tcp::Segment& segment) {
+  return packets::as_tcp(packet, segment);
+}
 
 std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max) {
   constexpr std::string_view kSpecial = "\n\r\t\"\\";

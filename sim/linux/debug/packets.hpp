@@ -6,6 +6,7 @@
 #include <string_view>
 #include "model/system.hpp"
 #include "sim/linux/network/network.hpp"
+#include "sim/linux/network/tcp/segment.hpp"
 
 namespace rejoin::sim::real {
 
@@ -14,6 +15,9 @@ namespace rejoin::sim::real {
 
 // None if the datagram is no IP packet.
 [[nodiscard]] std::optional<PacketInfo> inspect_packet(std::string_view datagram);
+
+// With real IP and TCP headers. `packet` has the addresses.
+[[nodiscard]] std::string segment_on_wire(const IpPacket& packet, const tcp::Segment& segment);
 
 // In quotes, with C's escapes, and followed by `...` if it has more than `bytes_max`.
 [[nodiscard]] std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max);

@@ -41,6 +41,15 @@ struct IpOptions {
   int multicast_hops6 = 1;
   int multicast_loop6 = 1;
   int multicast_all6 = 1;
+  int ttl_min = 0;  // only TCP checks these two
+  int hops_min6 = 0;
+  // Packets are never fragmented, and have no security label or extension header.
+  int receive_fragment_size = 0;
+  int receive_fragment_size6 = 0;
+  int pass_security = 0;
+  int receive_hop_options6 = 0;
+  int receive_routing6 = 0;
+  int receive_destination_options6 = 0;
 };
 
 class InetSocket : public Socket {

@@ -17,8 +17,9 @@ namespace rejoin::sim::real {
 
 namespace {
 
-constexpr int kSendBufferMin = 4608;            // SOCK_MIN_SNDBUF
-constexpr int kReceiveBufferMin = 2304;         // SOCK_MIN_RCVBUF
+constexpr int kSendBufferMin = 4608;                        // SOCK_MIN_SNDBUF
+constexpr int kReceiveBufferMin = 2304;                     // SOCK_MIN_RCVBUF
+constexpr int kSendBufferLock = 1, kReceiveBufferLock = 2;  // of SO_BUF_LOCK
 constexpr Nanoseconds kSocketTick = 4'000'000;  // timeouts are kept in ticks, with HZ=250
 
 bool SocketOptions::*boolean_socket_option(int name) {
@@ -126,6 +127,29 @@ long set_socket_option(SocketOptions& options, int name, std::string_view value)
     case SO_INCOMING_CPU:
       options.incoming_cpu = number;
       return 0;
+    case SO_MAX_PACING_RATE:
+      options.pacing_rate_max = value.size() >= sizeof(std::uint64_t)
+                                    ? from_raw_bytes<std::uint64_t>(value)
+                                : number == -1 ? UINT64_MAX
+                                               : static_cast<unsigned>(number);
+      return 0;
+    case SO_BUSY_POLL:
+      if (number < 0) return -EINVAL;
+      options.busy_poll_us = number;
+      return 0;
+    case SO_PREFER_BUSY_POLL:
+      return number != 0 ? -EPERM : 0;
+    case SO_BUSY_POLL_BUDGET:
+      return number > 0 ? -EPERM : number < 0 ? -EINVAL : 0;
+    case SO_LOCK_FILTER:
+      if (options.locks_filter && number == 0) return -EPERM;
+      options.locks_filter = number != 0;
+      return 0;
+    case SO_BUF_LOCK:
+      if ((number & ~(kSendBufferLock | kReceiveBufferLock)) != 0) return -EINVAL;
+      options.is_send_buffer_locked = (number & kSendBufferLock) != 0;
+      options.is_receive_buffer_locked = (number & kReceiveBufferLock) != 0;
+      return 0;
     case SO_BINDTOIFINDEX:
       return number < 0 ? -EINVAL : bind_to_device(options, number);
     case SO_DEBUG:
@@ -222,6 +246,18 @@ long Socket::get_option(int level, int name, std::string& value) {
       return number(options_.priority);
     case SO_INCOMING_CPU:
       return number(options_.incoming_cpu);
+    case SO_MAX_PACING_RATE:
+      if (value.size() >= sizeof(std::uint64_t)) return bytes(raw_bytes(options_.pacing_rate_max));
+      return number(static_cast<int>(std::min<std::uint64_t>(options_.pacing_rate_max, UINT_MAX)));
+    case SO_BUSY_POLL:
+      return number(options_.busy_poll_us);
+    case SO_LOCK_FILTER:
+      return number(options_.locks_filter ? 1 : 0);
+    case SO_BUF_LOCK:
+      return number((options_.is_send_buffer_locked ? kSendBufferLock : 0) |
+                    (options_.is_receive_buffer_locked ? kReceiveBufferLock : 0));
+    case SO_NETNS_COOKIE:  // a machine has one network namespace
+      return value.size() != sizeof(std::uint64_t) ? -EINVAL : bytes(raw_bytes(std::uint64_t{1}));
     case SO_BINDTOIFINDEX:
       return number(options_.device);
     case SO_BINDTODEVICE:
@@ -242,6 +278,7 @@ long Socket::get_option(int level, int name, std::string& value) {
     case SO_BSDCOMPAT:
     case SO_MARK:
     case SO_INCOMING_NAPI_ID:
+    case SO_PREFER_BUSY_POLL:
       return number(0);
     default:
       return -ENOPROTOOPT;

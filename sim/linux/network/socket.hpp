@@ -45,7 +45,10 @@ struct SocketOptions {
   bool reports_drops = false;
   int priority = 0;
   int incoming_cpu = -1;
-  int device = 0;  // the interface index of SO_BINDTODEVICE
+  int device = 0;        // the interface index of SO_BINDTODEVICE
+  int busy_poll_us = 0;  // as on a virtual interface, there is no queue to poll
+  std::uint64_t pacing_rate_max = UINT64_MAX;  // bytes a second; only TCP paces
+  bool locks_filter = false;
 };
 
 struct ControlMessage {

@@ -190,9 +190,10 @@ constexpr Syscall kRows[] = {
         "setsockopt",
         "Socket filters, SO_ZEROCOPY, SO_TIMESTAMPING, SO_PEEK_OFF, IP options, IPv6 extension "
         "headers, multicast source filters, UDP offloads and SOL_NETLINK fail with ENOPROTOOPT. "
-        "SO_PRIORITY, SO_INCOMING_CPU, SO_DONTROUTE, SO_NO_CHECK, TCP_FASTOPEN, and on TCP sockets "
-        "SO_TIMESTAMP and SO_TIMESTAMPNS, "
-        "are stored and have no effect."),
+        "SO_PRIORITY, SO_INCOMING_CPU, SO_BUSY_POLL, SO_DONTROUTE, SO_NO_CHECK, and on TCP sockets "
+        "SO_TIMESTAMP and SO_TIMESTAMPNS, are stored and have no effect. TCP Fast Open always "
+        "falls "
+        "back to the usual handshake, as with Linux's default settings."),
     partial<sys_getsockopt>("getsockopt", "The same options as setsockopt."),
 };
 const bool registered = add_syscalls(kRows);

@@ -251,3 +251,87 @@ def test_an_ipv6_wildcard_takes_ipv4_unless_it_is_v6_only():
         else:
             with fails("EADDRINUSE"):
                 four.bind(("", six.getsockname()[1]))
+
+
+SO_LOCK_FILTER, SO_BUSY_POLL, SO_MAX_PACING_RATE, SO_PREFER_BUSY_POLL, SO_BUF_LOCK = 44, 46, 47, 69, 72
+IP_PASSSEC, IP_MINTTL, IP_RECVFRAGSIZE, IPV6_MINHOPCOUNT = 18, 21, 25, 73
+TCP_SAVE_SYN, TCP_SAVED_SYN, TCP_FASTOPEN_CONNECT = 27, 28, 30
+
+
+def test_options_for_tuning_are_checked_and_read_back():
+    for level, name, default, good, bad in (
+        (SOL_SOCKET, SO_MAX_PACING_RATE, -1, 1000, None),
+        (SOL_SOCKET, SO_BUSY_POLL, 0, 0, -1),  # before Linux 6.4, raising it needs a privilege
+        (SOL_SOCKET, SO_PREFER_BUSY_POLL, 0, 0, None),
+        (SOL_SOCKET, SO_LOCK_FILTER, 0, 1, None),
+        (SOL_SOCKET, SO_BUF_LOCK, 0, 3, 4),
+        (SOL_IP, IP_MINTTL, 0, 255, 256),
+        (SOL_IP, IP_PASSSEC, 0, 1, None),
+        (SOL_IP, IP_RECVFRAGSIZE, 0, None, 1),
+        (SOL_IPV6, IPV6_MINHOPCOUNT, 0, 255, -1),
+        (SOL_IPV6, socket.IPV6_RECVHOPOPTS, 0, 1, None),
+        (socket.SOL_TCP, TCP_SAVE_SYN, 0, 2, 3),
+        (socket.SOL_TCP, TCP_FASTOPEN_CONNECT, 0, 1, 2),
+    ):
+        sock = socket.socket(AF_INET6)
+        same((name, sock.getsockopt(level, name)), (name, default))
+        if good is not None:
+            sock.setsockopt(level, name, good)
+            same((name, sock.getsockopt(level, name)), (name, good))
+        if bad is not None:
+            with fails("EINVAL"):
+                sock.setsockopt(level, name, bad)
+    same(sock.getsockopt(SOL_SOCKET, SO_MAX_PACING_RATE, 8), b"\xff" * 8)
+
+
+def test_a_listener_saves_the_syn_for_one_reading():
+    listener = socket.create_server(("127.0.0.1", 0))
+    listener.setsockopt(socket.SOL_TCP, TCP_SAVE_SYN, 1)
+    client = socket.create_connection(listener.getsockname())
+    server = listener.accept()[0]
+    with fails("EINVAL"):
+        server.getsockopt(socket.SOL_TCP, TCP_SAVED_SYN, 20)
+    syn = server.getsockopt(socket.SOL_TCP, TCP_SAVED_SYN, 200)
+    same((syn[0], syn[8], syn[9], syn[33] & 0x3F), (0x45, 64, socket.IPPROTO_TCP, 2))
+    same(struct.unpack_from("!HH", syn, 20), (client.getsockname()[1], listener.getsockname()[1]))
+    same(server.getsockopt(socket.SOL_TCP, TCP_SAVED_SYN, 200), b"")
+
+
+def test_a_minimal_ttl_keeps_out_senders_with_a_lower_one():
+    listener = socket.create_server(("127.0.0.1", 0))
+    listener.setsockopt(SOL_IP, IP_MINTTL, 255)
+    near, far = socket.socket(), socket.socket()
+    far.settimeout(0.05)
+    same(far.connect_ex(listener.getsockname()), errno.EAGAIN)
+    near.setsockopt(SOL_IP, socket.IP_TTL, 255)
+    near.connect(listener.getsockname())
+    near.send(b"a")
+    same(listener.accept()[0].recv(1), b"a")
+
+
+def test_fast_open_without_a_cookie_connects_as_usual():
+    listener = socket.create_server(("127.0.0.1", 0))
+    by_option, by_flag = socket.socket(), socket.socket()
+    by_option.setsockopt(socket.SOL_TCP, TCP_FASTOPEN_CONNECT, 1)
+    by_option.connect(listener.getsockname())
+    by_option.send(b"a")
+    same(by_flag.sendto(b"b", socket.MSG_FASTOPEN, listener.getsockname()), 1)
+    same([listener.accept()[0].recv(1) for _ in range(2)], [b"a", b"b"])
+    with fails("EINVAL"):
+        by_option.setsockopt(socket.SOL_TCP, TCP_FASTOPEN_CONNECT, 1)
+    with fails("EISCONN"):
+        by_flag.sendto(b"b", socket.MSG_FASTOPEN, listener.getsockname())
+
+
+@guest_only("tc-fq(8); on a host it would assert on real time")
+def test_tcp_keeps_to_its_pacing_rate():
+    listener = socket.create_server(("127.0.0.1", 0))
+    client = socket.socket()
+    client.setsockopt(socket.SOL_TCP, socket.TCP_MAXSEG, 1012)
+    client.setsockopt(SOL_SOCKET, SO_MAX_PACING_RATE, 2000)
+    client.connect(listener.getsockname())
+    start = time.monotonic()
+    client.sendall(bytes(30_000))
+    client.close()
+    same(len(listener.accept()[0].recv(40_000, socket.MSG_WAITALL)), 30_000)
+    assert 9 < time.monotonic() - start < 12, time.monotonic() - start

@@ -47,6 +47,7 @@ void Connection::accept(Sequence initial, bool is_loopback, const Segment& syn) 
   open(initial, is_loopback);
   state_ = State::syn_received;
   take_syn(syn);
+  if (settings.saves_syn != 0) saved_syn = syn;
   send_syn();
 }
 
@@ -113,6 +114,7 @@ void Connection::on_syn_timeout() {
 
 // RFC 9293, 3.10.7.4.
 void Connection::on_segment(const Segment& segment) {
+  if (segment.hop_limit < settings.hop_limit_min) return;  // RFC 5082
   ++counters_.segments_in;
   if (state_ == State::syn_sent) return on_syn_sent(segment);
   if (segment.has(Segment::kReset)) return on_reset(segment);
@@ -203,6 +205,7 @@ void Connection::drop(int error) {
 }
 
 void Connection::finish(State state) {
+  paced_until_ = kNoDeadline;
   state_ = state;
   is_read_shut_ = is_write_shut_ = true;
   send_next_ = acked_ = send_edge_ = std::max(acked_, send_next_);
@@ -283,8 +286,8 @@ void Connection::on_keepalive() {
 }
 
 Nanoseconds Connection::deadline() const {
-  return std::min(
-      {send_deadline_, ack_deadline_, keepalive_deadline_, fin_deadline_, flight_.loss_deadline()});
+  return std::min({send_deadline_, ack_deadline_, keepalive_deadline_, fin_deadline_, paced_until_,
+                   flight_.loss_deadline()});
 }
 
 void Connection::on_timer() {
@@ -292,6 +295,10 @@ void Connection::on_timer() {
   if (fin_deadline_ <= time) return drop(0);
   if (flight_.loss_deadline() <= time) {
     flight_.detect_losses(time);
+    transmit();
+  }
+  if (paced_until_ <= time) {
+    paced_until_ = kNoDeadline;
     transmit();
   }
   if (send_deadline_ <= time) {

@@ -64,6 +64,12 @@ struct Settings {
   int syn_retries = 0;    // 0: the default
   int defer_retries = 0;  // TCP_DEFER_ACCEPT, in retransmissions of the SYN-ACK
   int fin_timeout_s = 60;
+  std::uint64_t pacing_rate_max = UINT64_MAX;  // bytes a second
+  std::uint8_t hop_limit = kUsualHopLimit;
+  int hop_limit_min = 0;
+  int saves_syn = 0;  // 2: with the header of the link
+  int connects_fast =
+      0;  // TCP_FASTOPEN_CONNECT. No server gives out a cookie, so it never applies.
   bool acks_at_once = false;  // for the simulator's own clients
 };
 
@@ -146,6 +152,9 @@ class Connection {
   // The errno with which the connection has ended, once.
   [[nodiscard]] int take_error() { return std::exchange(error_, 0); }
 
+  // The SYN that opened it, if the listener had TCP_SAVE_SYN, until the program has read it.
+  std::optional<Segment> saved_syn;
+
   // ---- State ----
   [[nodiscard]] State state() const { return state_; }
   // As tcp_poll, without EPOLLERR.
@@ -200,6 +209,7 @@ class Connection {
   void resend(Range range);
   void transmit();
   [[nodiscard]] bool send_next();
+  void pace(std::size_t sent_bytes);
   [[nodiscard]] bool holds_partial_segment() const;
   void on_ack(const Segment& segment);
   void set_timer(Timer timer, Nanoseconds after);
@@ -275,6 +285,7 @@ class Connection {
   Nanoseconds ack_deadline_ = kNoDeadline;
   Nanoseconds keepalive_deadline_ = kNoDeadline;
   Nanoseconds fin_deadline_ = kNoDeadline;
+  Nanoseconds paced_until_ = kNoDeadline;    // no new data is sent while it is set
   Nanoseconds stalled_since_ = kNoDeadline;  // the first timeout without progress
   int timeouts_ = 0;                         // since then
   int probes_ = 0;                           // without an answer

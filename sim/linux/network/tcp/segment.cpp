@@ -6,6 +6,9 @@ namespace rejoin::sim::real::tcp {
 
 namespace {
 
+// In the byte with the number of SACK blocks: an unusual hop limit follows.
+constexpr unsigned kHasHopLimit = 0x80;
+
 // Calls `field` with each field after the flags and the number of SACK blocks.
 template <class AnySegment, class Field>
 void for_each_field(AnySegment& segment, const Field& field) {
@@ -25,7 +28,9 @@ std::string encode(const Segment& segment) {
   std::string out;
   out.reserve(sizeof segment + segment.data.size());
   out += static_cast<char>(segment.flags);
-  out += static_cast<char>(segment.sack_count);
+  const bool has_hop_limit = segment.hop_limit != kUsualHopLimit;
+  out += static_cast<char>(segment.sack_count | (has_hop_limit ? kHasHopLimit : 0));
+  if (has_hop_limit) out += static_cast<char>(segment.hop_limit);
   for_each_field(segment, [&out](const auto& value) {
     out.append(reinterpret_cast<const char*>(&value), sizeof value);
   });
@@ -36,9 +41,12 @@ std::string encode(const Segment& segment) {
 std::optional<Segment> decode_segment(std::string_view bytes) {
   if (bytes.size() < 2) return std::nullopt;
   Segment out{.flags = static_cast<unsigned char>(bytes[0]),
-              .sack_count = static_cast<unsigned char>(bytes[1])};
+              .sack_count = static_cast<unsigned char>(bytes[1]) & ~kHasHopLimit};
   if (out.sack_count > Segment::kSacksMax) return std::nullopt;
   std::size_t at = 2;
+  if ((static_cast<unsigned char>(bytes[1]) & kHasHopLimit) != 0 && at < bytes.size()) {
+    out.hop_limit = static_cast<std::uint8_t>(bytes[at++]);
+  }
   for_each_field(out, [&](auto& value) {
     if (at + sizeof value <= bytes.size()) std::memcpy(&value, bytes.data() + at, sizeof value);
     at += sizeof value;

@@ -25,6 +25,8 @@ inline constexpr Nanoseconds kNoDeadline = INT64_MAX;
   return static_cast<Timestamp>(time / 1'000);
 }
 
+inline constexpr std::uint8_t kUsualHopLimit = 64;
+
 struct Range {
   Sequence begin = 0;
   Sequence end = 0;
@@ -57,6 +59,7 @@ struct Segment {
   std::size_t sack_count = 0;
   std::array<Range, kSacksMax> sacks{};  // RFC 2018
   std::string_view data{};
+  std::uint8_t hop_limit = kUsualHopLimit;  // of the IP packet; there are no routers
 
   [[nodiscard]] bool has(unsigned any) const { return (flags & any) != 0; }
   [[nodiscard]] Sequence end() const {

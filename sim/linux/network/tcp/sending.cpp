@@ -88,6 +88,7 @@ void Connection::write(std::string_view data, int flags) {
 
 void Connection::send(Segment segment, bool is_fresh) {
   segment.stamp = timestamp_of(now());
+  segment.hop_limit = settings.hop_limit;
   if (state_ == State::syn_sent) {
     segment.window = static_cast<std::uint32_t>(free_window());
   } else {
@@ -143,8 +144,16 @@ bool Connection::holds_partial_segment() const {
   return settings.cork || expects_more_ || (!settings.no_delay && partial_end_ > acked_);
 }
 
+// As tcp_update_skb_after_send, which lets the initial window pass.
+void Connection::pace(std::size_t sent_bytes) {
+  const std::uint64_t rate = settings.pacing_rate_max;
+  if (rate == 0 || counters_.data_segments_out < kInitialWindow) return;
+  const auto delay = static_cast<Nanoseconds>(sent_bytes * std::uint64_t{kSecond} / rate);
+  if (delay != 0) paced_until_ = now() + delay;
+}
+
 bool Connection::send_next() {
-  if (unsent() == 0) return false;
+  if (unsent() == 0 || paced_until_ != kNoDeadline) return false;
   const std::size_t waiting = queue_end() - send_next_;
   const std::size_t usable = send_edge_ - std::min(send_edge_, send_next_);
   const std::size_t full = mss();
@@ -168,6 +177,7 @@ bool Connection::send_next() {
   }
   may_ack_late_ = queue_.size() <= full;
   send_range(range, flags, std::exchange(starts_message_, false));
+  pace(size);
   return true;
 }
 
@@ -256,6 +266,7 @@ void Connection::on_retransmit_timeout() {
 
 // As tcp_probe_timer. It also ends the 200 ms for which a cork holds data back.
 void Connection::on_persist_timeout() {
+  if (paced_until_ != kNoDeadline) return set_timer(Timer::none, 0);  // transmit() restarts it
   if (send_edge_ > send_next_) return push();
   stalled_since_ = std::min(stalled_since_, now());
   const bool is_abandoned =

@@ -202,6 +202,7 @@ long Tcp::connect(ControlBlock& block) {
 }
 
 void Tcp::on_syn(TcpSocket& listener, const Key& key, const tcp::Segment& syn) {
+  if (syn.hop_limit < listener.settings().hop_limit_min) return;
   if (listener.is_full()) return;  // the peer tries again (listen(2))
   const auto block = std::make_shared<ControlBlock>(*this, listener.family());
   block->settings = listener.settings();

@@ -1,4 +1,5 @@
 // The options of a TCP socket (tcp(7), do_tcp_setsockopt).
+#include <net/ethernet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
@@ -6,6 +7,7 @@
 #include <cerrno>
 #include <cstddef>
 
+#include "sim/linux/debug/packets.hpp"
 #include "sim/linux/kernel/linux.hpp"
 #include "sim/linux/network/tcp/tcp_socket.hpp"
 
@@ -28,6 +30,7 @@ constexpr NumberOption kNumberOptions[] = {
     {TCP_SYNCNT, &Settings::syn_retries, 1, 127},
     {TCP_USER_TIMEOUT, &Settings::user_timeout_ms, 0, INT32_MAX},
     {TCP_NOTSENT_LOWAT, &Settings::unsent_low_mark, INT32_MIN, INT32_MAX},
+    {TCP_SAVE_SYN, &Settings::saves_syn, 0, 2},
 };
 
 constexpr std::size_t kNameBytes = 16;  // TCP_CA_NAME_MAX
@@ -82,6 +85,11 @@ void TcpSocket::on_options_changed() {
   settings.receive_low_mark = options_.receive_low_water;
   settings.keeps_alive = options_.keep_alive;
   settings.is_urgent_inline = options_.oob_inline;
+  settings.pacing_rate_max = options_.pacing_rate_max;
+  // An IPv6 socket may have peers of both families, and uses whichever option is set.
+  settings.hop_limit = static_cast<std::uint8_t>(
+      ip_options_.hops6 != kDefaultHopLimit ? ip_options_.hops6 : ip_options_.ttl);
+  settings.hop_limit_min = std::max(ip_options_.ttl_min, ip_options_.hops_min6);
   binding_.sharing = block_->binding.sharing = port_sharing();
   block_->on_settings_changed();
   commit();
@@ -156,7 +164,9 @@ long TcpSocket::set_tcp_option(int name, int value) {
       fast_open_queue_ = std::min(value, kBacklogMax);
       return 0;
     case TCP_FASTOPEN_CONNECT:
-      return is_flag ? -EOPNOTSUPP : -EINVAL;
+      if (!is_flag || !is_unused) return -EINVAL;
+      settings.connects_fast = value;
+      return 0;
     case TCP_REPAIR:
     case TCP_REPAIR_QUEUE:
       return -EPERM;
@@ -168,12 +178,13 @@ long TcpSocket::set_tcp_option(int name, int value) {
 long TcpSocket::get_option(int level, int name, std::string& value) {
   copy_buffer_sizes();
   if (level != SOL_TCP) return InetSocket::get_option(level, name, value);
+  if (name == TCP_SAVED_SYN) return take_saved_syn(value);
   if (name == TCP_INFO) {
     value = info();
   } else if (name == TCP_CONGESTION) {
     value = settings().is_reno ? "reno" : "cubic";
     value.resize(tcp::kNameBytes);
-  } else if (name == TCP_ULP) {
+  } else if (name == TCP_ULP || name == TCP_CC_INFO) {  // CUBIC and Reno have no such information
     value.clear();
   } else if (const std::optional<int> number = tcp_option(name)) {
     value = raw_bytes(*number);
@@ -213,13 +224,45 @@ std::optional<int> TcpSocket::tcp_option(int name) const {
       return reports_unread_;
     case TCP_FASTOPEN:
       return fast_open_queue_;
-    case TCP_THIN_DUPACK:
     case TCP_FASTOPEN_CONNECT:
+      return settings().connects_fast;
+    case TCP_THIN_DUPACK:
     case TCP_REPAIR:
       return 0;
     default:
       return std::nullopt;
   }
+}
+
+long TcpSocket::take_saved_syn(std::string& value) {
+  std::string headers;
+  if (const std::optional<tcp::Segment>& syn = block_->saved_syn) {
+    const IpPacket packet{.from = block_->remote, .to = block_->binding.local};
+    if (settings().saves_syn == 2) {  // an Ethernet header. Packets have no hardware addresses.
+      headers = std::string(12, '\0') +
+                raw_bytes(htons(packet.to.host.is_v4() ? ETHERTYPE_IP : ETHERTYPE_IPV6));
+    }
+    headers += segment_on_wire(packet, *syn);
+  }
+  if (value.size() < headers.size()) return -EINVAL;
+  block_->saved_syn.reset();
+  value = std::move(headers);
+  return 0;
+}
+
+// MSG_FASTOPEN. Without a cookie, the data follows the handshake (RFC 7413, 4.2.1).
+Outcome TcpSocket::connect_and_send(GuestThread& thread, OutgoingMessage message) {
+  if (!thread.is_again || phase_ != Phase::connected) {
+    const SocketAddress address = message.address.value_or("");
+    if ((message.flags & MSG_DONTWAIT) != 0 && phase_ == Phase::unconnected && !is_listening()) {
+      const long error = start_connecting(address);
+      return error != 0 ? error : -EINPROGRESS;
+    }
+    const Outcome outcome = connect(thread, address);
+    if (outcome.kind != Outcome::Kind::result || outcome.value != 0) return outcome;
+  }
+  message.flags &= ~MSG_FASTOPEN;
+  return send(thread, message);
 }
 
 // As tcp_get_info.
@@ -266,7 +309,8 @@ std::string TcpSocket::info() const {
     head.tcpi_rcv_space = static_cast<std::uint32_t>(settings().receive_buffer / 2);
     head.tcpi_rcv_ssthresh = head.tcpi_rcv_space;
   }
-  const tcp::InfoTail tail{.bytes_acked = counters.bytes_acked,
+  const tcp::InfoTail tail{.max_pacing_rate = settings().pacing_rate_max,
+                           .bytes_acked = counters.bytes_acked,
                            .bytes_received = counters.bytes_received,
                            .segs_out = counters.segments_out,
                            .segs_in = counters.segments_in,

@@ -229,7 +229,7 @@ long TcpSocket::send_error(GuestThread& thread, int flags) {
 
 Outcome TcpSocket::send(GuestThread& thread, const OutgoingMessage& message) {
   const int flags = message.flags;
-  if ((flags & MSG_FASTOPEN) != 0) return -EOPNOTSUPP;  // as with tcp_fastopen = 0
+  if ((flags & MSG_FASTOPEN) != 0) return connect_and_send(thread, message);
   for (const ControlMessage& each : message.control) {
     const bool is_for_unix = each.type == SCM_RIGHTS || each.type == SCM_CREDENTIALS;
     if (each.level == SOL_SOCKET && !is_for_unix) return -EINVAL;  // sock_cmsg_send

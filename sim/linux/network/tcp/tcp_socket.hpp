@@ -66,6 +66,8 @@ class TcpSocket final : public InetSocket, private TcpOwner {
   long set_tcp_option(int name, int value);
   [[nodiscard]] std::optional<int> tcp_option(int name) const;
   [[nodiscard]] std::string info() const;
+  long take_saved_syn(std::string& value);
+  Outcome connect_and_send(GuestThread& thread, OutgoingMessage message);
   void copy_buffer_sizes();
 
   Tcp& tcp_;
