@@ -40,6 +40,7 @@ FileSystem::FileSystem(const Options& options, Storage& storage)
       host_(options.app_folder, options.root, options.initial_time),
       seed_(options.seed),
       reported_(options.reported),
+      is_image_(!options.root.empty() && options.app_folder.empty()),
       root_(std::make_shared<Dentry>()) {
   add_initial_tree(options);
   assign_partitions(root_);

@@ -98,6 +98,8 @@ class FileSystem {
 
   [[nodiscard]] Storage& storage() { return storage_; }
   [[nodiscard]] const std::string& host_root() const { return host_.root(); }
+  // Whether the root is a container's image, whose programs expect to be privileged.
+  [[nodiscard]] bool is_image() const { return is_image_; }
   [[nodiscard]] const MountTable& mounts() const { return mounts_; }
   [[nodiscard]] FileLocks& locks() { return locks_; }
 
@@ -129,6 +131,7 @@ class FileSystem {
   MountTable mounts_;
   const std::uint64_t seed_;
   const std::string reported_;
+  const bool is_image_ = false;
   FileLocks locks_;
   DentryPtr root_;
   std::uint32_t last_cookie_ = 0;  // of inotify

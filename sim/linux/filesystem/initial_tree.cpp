@@ -85,10 +85,9 @@ void FileSystem::add_standard_directories(const Options& options) {
   }
   add_initial("/dev/shm", S_IFDIR | 01777)->inode->mount = Mount::shared_memory;
   // The host's temporary files are hidden. An image has prepared some, such as /run/postgresql.
-  const bool is_image = !options.root.empty() && options.app_folder.empty();
   const auto add_own = [&](const std::string& path, ::mode_t rights) {
     const auto old = resolve(*this, path, AT_SYMLINK_NOFOLLOW);
-    const bool shows_old = is_image && old && (*old)->inode->is_directory();
+    const bool shows_old = is_image_ && old && (*old)->inode->is_directory();
     const DentryPtr entry = add_initial(path, S_IFDIR | rights);
     if (shows_old) entry->inode->origin = (*old)->inode->origin;
     return entry;
@@ -108,16 +107,17 @@ void FileSystem::add_standard_directories(const Options& options) {
   if (!options.app_folder.empty()) {
     add_initial(std::string(kAppFolder), S_IFDIR | 0755)->inode->origin = kAppFolder;
   }
-  if (is_image) add_initial("/etc/mtab", S_IFLNK | 0777)->inode->attributes.target = "/proc/mounts";
+  if (is_image_)
+    add_initial("/etc/mtab", S_IFLNK | 0777)->inode->attributes.target = "/proc/mounts";
 }
 
 void FileSystem::add_mount(const std::string& path, const std::string& source,
                            std::optional<DiskMount::Kind> kind) {
+  // As mount(2), it follows a link to a directory.
+  const auto old = resolve(*this, path);
   if (!source.empty()) host_.add_mount(path, source);
   std::shared_ptr<Inode> file = source.empty() ? nullptr : host_.find(path);
   if (file && file->is_directory()) file = nullptr;
-  // As mount(2), it follows a link to a directory.
-  const auto old = resolve(*this, path);
   const bool covers_directory = old && (*old)->inode->is_directory();
   const bool is_public = covers_directory && ((*old)->inode->attributes.mode & S_ISVTX) != 0;
   const DentryPtr entry = add_initial(covers_directory && !file ? (*old)->path() : path,

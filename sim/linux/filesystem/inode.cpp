@@ -66,7 +66,7 @@ FileStatus Inode::status() const {
 }
 
 bool Inode::permits(int access) const {
-  const unsigned shift = attributes.user == kGuestUser ? 6 : attributes.group == kGuestUser ? 3 : 0;
+  const unsigned shift = is_own() ? 6 : attributes.group == kGuestUser ? 3 : 0;
   const auto wanted = static_cast<::mode_t>(access);
   return ((attributes.mode >> shift) & wanted) == wanted;
 }

@@ -76,6 +76,10 @@ struct Inode {
   // With the times of the last write, which only `contents` has seen.
   [[nodiscard]] Attributes current_attributes() const;
   [[nodiscard]] FileStatus status() const;
+  // Whether programs have the rights of its owner. They keep those when they give a file away.
+  [[nodiscard]] bool is_own() const {
+    return mount != Mount::special || attributes.user == kGuestUser;
+  }
   // `access`: R_OK, W_OK and X_OK.
   [[nodiscard]] bool permits(int access) const;
   // Updates the access time, as the mount option relatime does.

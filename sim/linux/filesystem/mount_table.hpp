@@ -62,5 +62,6 @@ class MountTable {
 // The minor numbers of the file systems without a disk.
 inline constexpr unsigned kProcMinor = 22, kSysMinor = 21, kDevMinor = 5, kSharedMemoryMinor = 26,
                           kCgroupMinor = 27;
+inline constexpr std::string_view kCgroupFolder = "/sys/fs/cgroup";
 
 }  // namespace rejoin::sim::real

@@ -77,7 +77,7 @@ int check_open(const Inode& inode, int flags) {
   if (inode.is_link()) return -ELOOP;
   if (inode.is_directory() && (access_of(flags) & W_OK) != 0) return -EISDIR;
   if (!inode.permits(access_of(flags))) return -EACCES;
-  if ((flags & O_NOATIME) != 0 && inode.attributes.user != kGuestUser) return -EPERM;
+  if ((flags & O_NOATIME) != 0 && !inode.is_own()) return -EPERM;
   return 0;
 }
 

@@ -128,6 +128,7 @@ long file_system_type(const Dentry& entry) {
   if (!entry.parent) return ANON_INODE_FS_MAGIC;
   const std::string path = inode.mount == Mount::special ? entry.path() : "";
   if (path.starts_with("/proc")) return PROC_SUPER_MAGIC;
+  if (is_at_or_below(path, kCgroupFolder)) return CGROUP2_SUPER_MAGIC;
   return path.starts_with("/sys") ? SYSFS_MAGIC : TMPFS_MAGIC;
 }
 
@@ -183,10 +184,6 @@ Outcome sys_access(Linux& os, GuestThread& thread, const Path& path, AccessMode 
   return sys_faccessat2(os, thread, AT_FDCWD, path, mode, {});
 }
 
-bool is_own(const Inode& inode) {
-  return inode.attributes.user == kGuestUser;
-}
-
 Outcome change_mode(Linux& os, const OrErrno<DentryPtr>& entry, ::mode_t mode) {
   if (!entry) return entry.error();
   const Inode& inode = *(*entry)->inode;
@@ -194,7 +191,7 @@ Outcome change_mode(Linux& os, const OrErrno<DentryPtr>& entry, ::mode_t mode) {
   // A pipe or a socket accepts a mode, which matters to nothing that its owner does.
   const bool is_in_proc = inode.mount == Mount::special && (*entry)->parent &&
                           (inode.is_regular() || inode.is_directory());
-  if (!is_own(inode) || is_in_proc) return -EPERM;
+  if (!inode.is_own() || is_in_proc) return -EPERM;
   Attributes attributes = inode.current_attributes();
   attributes.mode = (attributes.mode & S_IFMT) | (mode & ALLPERMS);
   return os.files().set_attributes(*entry, std::move(attributes), os.wall_now());
@@ -214,14 +211,18 @@ Outcome sys_fchmod(Linux& os, GuestThread& /*thread*/, const Fd& file, ::mode_t 
   return change_mode(os, entry_of(*file), mode);
 }
 
-// chown(2): without privileges, the owner can only name itself and its own group.
+// chown(2): without privileges, the owner can only name itself and its own group. The scripts
+// of an image may name anyone, as root does.
 Outcome change_owner(Linux& os, const OrErrno<DentryPtr>& entry, ::uid_t user, ::gid_t group) {
   if (!entry) return entry.error();
   const Inode& inode = *(*entry)->inode;
   for (const unsigned id : {user, group}) {
-    if (id != UINT_MAX && (id != kGuestUser || !is_own(inode))) return -EPERM;
+    const bool may_name = id == kGuestUser || os.files().is_image();
+    if (id != UINT_MAX && !(may_name && inode.is_own())) return -EPERM;
   }
   Attributes attributes = inode.current_attributes();
+  if (user != UINT_MAX) attributes.user = user;
+  if (group != UINT_MAX) attributes.group = group;
   if (!inode.is_directory()) attributes.mode = without_privileges(attributes.mode);
   const bool is_change =
       user != UINT_MAX || group != UINT_MAX || attributes.mode != inode.attributes.mode;
@@ -277,7 +278,7 @@ Outcome change_times(Linux& os, GuestThread& thread, int directory, std::size_t 
     if (!is_named && (each.tv_nsec < 0 || each.tv_nsec >= kSecond)) return -EINVAL;
   }
   const Inode& inode = *(*entry)->inode;
-  if (!is_own(inode)) {
+  if (!inode.is_own()) {
     if (times[0].tv_nsec != UTIME_NOW || times[1].tv_nsec != UTIME_NOW) return -EPERM;
     if (!inode.permits(W_OK)) return -EACCES;
   }
