@@ -78,6 +78,10 @@ inline constexpr DiagnosisKind kDiagnosisKinds[] = {
      "An operator's repair could not reach some replicas. The checks see its result."},
     {"stop-timed-out", Effect::none,
      "A program was killed at the timeout of its stop, as a service manager would do."},
+    {"certificate-date", Effect::none,
+     "A program said that a certificate is not valid at the simulated `date`. The checks judge "
+     "what "
+     "follows from that."},
     {"disk-damaged", Effect::none,
      "A misdirected write, which the file asks for, damaged these files."},
 

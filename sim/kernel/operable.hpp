@@ -19,12 +19,14 @@ struct Errand {
   std::string output{};
   std::string pattern{};    // for its output; the machine fills in the placeholders
   bool has_exited = false;  // The command ended by itself, with an exit status.
+  std::string hint{};       // what the output shows of the simulator's settings
 
   // The end of the output, for messages.
   [[nodiscard]] std::string last_lines() const {
     constexpr std::size_t kBytesMax = 4'000;
-    if (output.size() <= kBytesMax) return output;
-    return output.substr(output.find('\n', output.size() - kBytesMax) + 1);
+    const std::size_t start =
+        output.size() <= kBytesMax ? 0 : output.find('\n', output.size() - kBytesMax) + 1;
+    return output.substr(start) + (hint.empty() ? "" : "\nrejoin: " + hint);
   }
 };
 

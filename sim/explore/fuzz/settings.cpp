@@ -144,6 +144,13 @@ bool is_preset_correction(const std::string& path, const std::string& was, const
   return is_of_riak && was == "2" && now == "1";
 }
 
+// Older failures are migrated to a machine without these features. They stay failures of the same
+// system, and are replayed as they were found.
+bool is_plain_machine(const std::string& path, const std::string& was) {
+  return was == "false" && path.find(".settings.") == std::string::npos &&
+         (path.ends_with(".clock-noise") || path.ends_with(".container"));
+}
+
 bool is_at_most(const std::string& low, const std::string& high) {
   Problems ignored;
   return alternatives_of(make_scalar(low + ".." + high), false, ignored).has_value();
@@ -225,7 +232,7 @@ std::string SearchSettings::mismatch(const Signature& failure, const Schedule& s
     const std::string was = settings::value_at(original, path);
     if (allows(path, value) || allows(path, was)) continue;
     if (!as_found && settings::may_be_shrunk(path, value, saved)) continue;
-    if (is_drawn(path)) continue;
+    if (is_drawn(path) || settings::is_plain_machine(path, value)) continue;
     std::set<std::string> now;
     for (const Values& variant : variants_) now.insert(shown(settings::value_at(variant, path)));
     return fmt::format("another `{}` ({}, now {})", path, shown(was), fmt::join(now, " or "));

@@ -10,7 +10,9 @@
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "sim/hosting/exit_diagnosis.hpp"
+#include "sim/hosting/real/date_hint.hpp"
 #include "sim/hosting/real/life.hpp"
+#include "sim/hosting/real/start_date.hpp"
 #include "sim/hosting/real/supervisor/assertions.hpp"
 #include "sim/hosting/real/supervisor/buffered_assertions.hpp"
 #include "sim/linux/debug/core_file.hpp"
@@ -58,9 +60,12 @@ GuestNode::GuestNode(Machine& machine, const SystemOptions& options,
                          options.params.get<Share>("stall_share").ppm,
                          options.params.get<std::int64_t>("stall_instructions")},
               .spins = &cluster_.spins,
-              .coalesces_timers = options.params.get<bool>("coalesce_timers")},
+              .coalesces_timers = options.params.get<bool>("coalesce_timers"),
+              .has_clock_noise = options.params.get<bool>("clock_noise"),
+              .is_container = options.params.get<bool>("container")},
           files_, network_, *this, machine.random("threads"))),
-      last_timer_(kLaunch) {
+      last_timer_(kLaunch),
+      date_shift_(date_shift(options)) {
   if (checks_assertions(*cluster_.schedule)) {
     resolve(files_, std::string(kAssertionFile)).value()->inode->is_reported = true;
     checks_buffers_ = true;
@@ -231,10 +236,19 @@ void GuestNode::on_line(std::string_view line) {
   if (reports_segfault(line)) segfault_reporter_ = writer_;
   machine_.log(line);
   hear(line);
+  watch_for_dates(line);
   crash_output_.read(line, CrashOutput::Time(now()));
   last_lines_.emplace_back(line);
   if (last_lines_.size() > kLastLines) last_lines_.pop_front();
   watch_for_reports(line);
+}
+
+// A server may stay up although it rejects all its peers.
+void GuestNode::watch_for_dates(std::string_view line) {
+  if (!date_hint_.empty()) return;
+  date_hint_ = date_hint_of_line(line, options_);
+  if (!date_hint_.empty())
+    machine_.log_warning({"certificate-date", to_name(machine_.node()) + ": " + date_hint_});
 }
 
 void GuestNode::watch_for_reports(std::string_view line) {
@@ -376,6 +390,9 @@ void GuestNode::on_failure(const Diagnosis& what) {
 
 void GuestNode::fail_with(fact::ProgramFailed failure) {
   for (const std::string& line : last_lines_) failure.output.push_back({line});
+  // Without a code, the sentence is the program's own, and identifies the failure.
+  const std::string hint = date_hint({last_lines_.begin(), last_lines_.end()}, options_);
+  if (!hint.empty() && !failure.code.empty()) failure.how += "; " + hint;
   machine_.fail_with(failure);
 }
 
@@ -403,7 +420,7 @@ void GuestNode::on_inexact(std::string_view why) {
 // ---- Programs ------------------------------------------------------------------------------
 
 void GuestNode::advance() {
-  os_->advance(now(), machine_.wall_now().time_since_epoch().count());
+  os_->advance(now(), (machine_.wall_now() + date_shift_).time_since_epoch().count());
 }
 
 void GuestNode::check_host_limits() {

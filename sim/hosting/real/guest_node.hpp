@@ -127,6 +127,7 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   // The same after it has stopped all programs, unless they have been stopped already.
   void stop_with(fact::ProgramFailed failure);
   void check_host_limits();
+  void watch_for_dates(std::string_view line);
   [[nodiscard]] bool allows_crashes() const;
   [[nodiscard]] CoreRequest* core_request(bool is_at_crash) const;
 
@@ -141,6 +142,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   std::unique_ptr<Linux> os_;
   std::map<std::uint64_t, std::function<void()>> actions_;  // by timer
   std::uint64_t last_timer_;
+  const Duration date_shift_;
+  std::string date_hint_;  // that has been reported
   std::uint64_t kills_ = 0;
   std::deque<std::string> last_lines_;
   CrashOutput crash_output_;

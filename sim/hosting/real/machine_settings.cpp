@@ -11,6 +11,7 @@
 #include "model/roles.hpp"
 #include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/real/host_substitutes.hpp"
+#include "sim/hosting/real/start_date.hpp"
 #include "sim/hosting/real/supervisor/assertions.hpp"
 #include "sim/hosting/real/supervisor/config_files.hpp"
 #include "sim/linux/kernel/programs.hpp"
@@ -165,6 +166,12 @@ std::vector<ParamSpec> machine_params() {
       param_spec("coalesce_timers", ParamType::flag, "false",
                  "let the timers of Go's runtime expire late, which saves system calls; `vary` "
                  "turns it on under a nemesis"),
+      param_spec("clock_noise", ParamType::flag, "true",
+                 "let the time that a clock read or RDTSC takes vary with the seed"),
+      param_spec("container", ParamType::flag, "true",
+                 "show /data as a mount, and a container's cgroup and devices in /proc and /sys"),
+      param_spec("date", ParamType::text, kDefaultDate,
+                 "when the wall clock starts, in UTC: 2027-01-01 or 2027-01-01T12:00:00Z"),
       param_spec("stall", ParamType::duration, "0s",
                  "longest time for which a thread stalls after a system call"),
       param_spec("stall_share", ParamType::share, "1%",
@@ -188,6 +195,7 @@ std::string problem_of_machine(const SystemOptions& options,
   const std::string folder = text_param(options, "folder");
   if (std::string wrong = problem_of_folder(folder); !wrong.empty()) return wrong;
   if (std::string wrong = problem_of_root(options); !wrong.empty()) return wrong;
+  if (std::string wrong = problem_of_date(options); !wrong.empty()) return wrong;
   std::vector<std::string_view> texts = commands;
   texts.push_back("environment");
   for (const std::string_view each : texts) {
@@ -307,6 +315,8 @@ FileSystem::Options file_options_of(const PlaceholderScope& scope, const Schedul
                           .seed = seed};
   out.texts.merge(texts_for(scope, client_machines_in(schedule)));
   out.root = root_directory(scope.system);
+  out.mounts_data = scope.system.params.get<bool>("container");
+  out.initial_time += date_shift(scope.system).count();
   out.mounts.merge(mounts_of(scope.system, programs));
   for (const auto& [path, host] : scope.system.deployment.mounts) out.read_only.push_back(path);
   if (checks_assertions(schedule)) {

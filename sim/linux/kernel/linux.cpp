@@ -32,11 +32,21 @@ namespace {
 // What a system call takes. Programs that look at the clock until time has passed get there.
 constexpr Nanoseconds kCallCost = 1'000;
 
+bool reads_clock(long call) {
+  return call == SYS_clock_gettime || call == SYS_gettimeofday || call == SYS_getrusage;
+}
+
 }  // namespace
 
 Linux::Linux(const LinuxOptions& options, FileSystem& files, Network& network,
              LinuxListener& listener, std::uint64_t entropy)
-    : options_(options), files_(files), network_(network), listener_(listener), entropy_(entropy) {
+    : options_(options),
+      files_(files),
+      network_(network),
+      listener_(listener),
+      entropy_(entropy),
+      clock_(options.has_clock_noise ? std::optional(mix(entropy, hash64("clock")))
+                                     : std::nullopt) {
   create_init();
 }
 
@@ -93,6 +103,7 @@ tl::expected<int, std::string> Linux::spawn(const Command& command, const Standa
   process.environment = command.environment;
   process.name = command.program.substr(command.program.rfind('/') + 1, 15);
   process.guest = &launched;
+  process.auxiliary_vector = launched.auxiliary_vector();
   process.program = program->executable->path();
   process.executable = program->executable;
   process.arguments = program->image.arguments;
@@ -323,13 +334,16 @@ bool Linux::handle(GuestThread& thread, const GuestStop& stop) {
   if (thread.changed_signal != 0) signals_.commit_action(thread);
   switch (stop.kind) {
     case Kind::call:
-    case Kind::execute:
+    case Kind::execute: {
       thread.last_call = std::exchange(thread.call, stop.call).number;
       thread.has_call = true;
       if (thread.assigned_signals != 0) signals_.reassign(thread);
-      charge(thread, kCallCost);
-      clock_.page().now += kCallCost;
+      const Nanoseconds cost =
+          kCallCost + (reads_clock(stop.call.number) ? clock_.draw_noise() : 0);
+      charge(thread, cost);
+      clock_.page().now += cost;
       return true;
+    }
     case Kind::executed:
       on_program(thread);
       return true;

@@ -53,6 +53,8 @@ struct LinuxOptions {
   StallOptions stalls{};
   KnownSpins* spins = nullptr;    // of the cluster; may be null
   bool coalesces_timers = false;  // see coalescing.hpp
+  bool has_clock_noise = true;    // see clock_noise.h
+  bool is_container = true;       // whether /proc and /sys have the rows of container_files.cpp
 };
 
 // In place of an empty input, and of lines for people.

@@ -148,6 +148,7 @@ void Linux::adopt(GuestThread& maker, ::pid_t real) {
     process->session = source.session;
     process->arguments = source.arguments;
     process->environment = source.environment;
+    process->auxiliary_vector = source.auxiliary_vector;
     process->name = maker.name;
     process->program = source.program;
     process->directory = source.directory;
@@ -210,6 +211,7 @@ void Linux::on_program(GuestThread& thread) {
   thread.name = process.name = process.next_name.substr(process.next_name.rfind('/') + 1, 15);
   process.environment = std::exchange(process.next_environment, {});
   process.arguments = std::exchange(process.next_arguments, {});
+  process.auxiliary_vector = process.guest->auxiliary_vector();
   process.has_executed = process.is_dumpable = true;
   process.exit_signal = SIGCHLD;
   // Those of setitimer(2) and alarm(2) stay.

@@ -170,6 +170,7 @@ struct GuestProcess {
   std::shared_ptr<AddressSpace> space{};
   std::vector<std::string> arguments{};
   std::vector<std::string> environment{};
+  std::string auxiliary_vector{};
   std::string name{};       // comm of its first thread
   Nanoseconds started = 0;  // by Linux::now
   bool is_stopped = false;  // by a signal

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 namespace rejoin::sim::real {
 
@@ -16,21 +17,29 @@ struct ClockPage {
   Nanoseconds wall_offset = 0;  // wall time is `now` and this
   std::uint32_t reads = 0;      // since the thread was last told to go on
   std::uint32_t reads_max = 0;  // then the next read is a system call: others get a turn
-  Nanoseconds read_cost = 0;    // by which a read moves `now`
+  Nanoseconds read_cost = 0;    // by which a read moves `now`, without noise
+  std::uint64_t noise = 0;      // these two are the state of clock_noise.h
+  std::uint32_t noise_phase = 0;
 };
 
 // The page of one machine. Without memory for it `file` is below 0, and the page is nobody else's.
 class GuestClock {
  public:
-  GuestClock();
+  // Without a seed, each read takes the same time.
+  explicit GuestClock(std::optional<std::uint64_t> noise_seed);
   GuestClock(const GuestClock&) = delete;
   GuestClock& operator=(const GuestClock&) = delete;
   ~GuestClock();
   [[nodiscard]] ClockPage& page() { return *page_; }
   [[nodiscard]] const ClockPage& page() const { return *page_; }
   [[nodiscard]] int file() const { return file_; }  // code, and then the page
+  // The time that a system call takes in addition if it reads a clock. 0 without noise.
+  [[nodiscard]] Nanoseconds draw_noise();
+  // RDTSC. It advances the clock.
+  [[nodiscard]] std::uint64_t read_counter();
 
  private:
+  const bool is_noisy_;
   int file_ = -1;
   ClockPage own_{};
   ClockPage* page_ = &own_;

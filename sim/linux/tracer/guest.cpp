@@ -325,8 +325,6 @@ bool Guest::understand(::pid_t thread, int status, GuestStop& out) {
 
 // RDTSC, RDTSCP and CPUID fault in a guest, because their results would come from the host.
 bool Guest::emulates_instruction(::pid_t thread) {
-  constexpr Nanoseconds kCost = 20;
-  constexpr int kTicksPerNanosecond = 2;
   ::user_regs_struct r = registers_of(thread);
   std::array<unsigned char, 3> code{};
   if (!GuestMemory(thread).read(r.rip, code.data(), code.size())) return false;
@@ -344,10 +342,7 @@ bool Guest::emulates_instruction(::pid_t thread) {
   const bool is_rdtsc = code[0] == 0x0f && code[1] == 0x31;
   const bool is_rdtscp = code[0] == 0x0f && code[1] == 0x01 && code[2] == 0xf9;
   if (!is_rdtsc && !is_rdtscp) return false;
-  clock_.page().now += kCost;
-  ++clock_.page().reads;
-  const auto ticks =
-      static_cast<std::uint64_t>((kBootTime + clock_.page().now) * kTicksPerNanosecond);
+  const std::uint64_t ticks = clock_.read_counter();
   r.rax = ticks & 0xffff'ffffU;
   r.rdx = ticks >> 32U;
   if (is_rdtscp) r.rcx = 0;

@@ -130,6 +130,8 @@ class Guest {
   void let_go(::pid_t thread, GuestReply reply);
   // The random bytes that the next program finds at its beginning.
   void set_entropy(const std::array<std::uint64_t, 2>& entropy) { entropy_ = entropy; }
+  // Of the program that has started last.
+  [[nodiscard]] const std::string& auxiliary_vector() const { return auxiliary_vector_; }
 
   // ---- Of a thread that stands still at a call ----
   // Gives it the open file as descriptor `number`, or an errno below 0.
@@ -182,6 +184,7 @@ class Guest {
   bool has_reservations_ = false;
   unsigned memory_checks_ = 0;
   std::array<std::uint64_t, 2> entropy_{};
+  std::string auxiliary_vector_;
   // Of the execve that is under way.
   ProgramImage next_program_{};
   std::array<std::uint64_t, 6> replaced_arguments_{};

@@ -167,7 +167,8 @@ bool Guest::finish_execute(::pid_t thread) {
   ::ptrace(PTRACE_POKETEXT, thread, registers.rip, code);
 
   // Without a stack the program dies of SIGSEGV, as it does when execve fails this late.
-  registers.rsp = stack.replace(std::exchange(next_program_, {}), vdso, entropy_);
+  registers.rsp =
+      stack.replace(std::exchange(next_program_, {}), vdso, entropy_, auxiliary_vector_);
   ::ptrace(PTRACE_SETREGS, thread, nullptr, &registers);
   swap_signal_mask(thread, mask);
   return true;

@@ -35,7 +35,8 @@ std::uint64_t InitialStack::host_value(std::uint64_t key) const {
 }
 
 std::uint64_t InitialStack::replace(const ProgramImage& program, std::uint64_t vdso,
-                                    const std::array<std::uint64_t, 2>& entropy) const {
+                                    const std::array<std::uint64_t, 2>& entropy,
+                                    std::string& auxiliary) const {
   // The host's kernel builds signal frames. They have this size on a processor with AMX.
   constexpr std::uint64_t kSignalFrameMax = 11'952;
   constexpr std::uint64_t kClockTicks = 100;
@@ -61,6 +62,7 @@ std::uint64_t InitialStack::replace(const ProgramImage& program, std::uint64_t v
   }
 
   // In the order of Linux 6.1 (create_elf_tables in fs/binfmt_elf.c).
+  const std::size_t vector_start = words.size();
   const auto give = [&words](std::uint64_t key, std::uint64_t value) {
     words.push_back(key);
     words.push_back(value);
@@ -79,6 +81,8 @@ std::uint64_t InitialStack::replace(const ProgramImage& program, std::uint64_t v
   give(AT_EXECFN, start + name);
   give(AT_PLATFORM, start + platform);
   give(AT_NULL, 0);
+  auxiliary.assign(reinterpret_cast<const char*>(&words[vector_start]),
+                   8 * (words.size() - vector_start));
 
   const std::uint64_t pointer = (start - 8 * words.size()) & ~std::uint64_t{15};
   const std::uint64_t lowest = std::min(pointer, pointer_);  // nothing of the old stack remains

@@ -16,9 +16,11 @@ class InitialStack {
 
   // An entry of the host's auxiliary vector, or 0.
   [[nodiscard]] std::uint64_t host_value(std::uint64_t key) const;
-  // Returns the new stack pointer, or 0 if the stack is too small.
+  // Returns the new stack pointer, or 0 if the stack is too small. `auxiliary` gets the bytes of
+  // the new auxiliary vector.
   [[nodiscard]] std::uint64_t replace(const ProgramImage& program, std::uint64_t vdso,
-                                      const std::array<std::uint64_t, 2>& entropy) const;
+                                      const std::array<std::uint64_t, 2>& entropy,
+                                      std::string& auxiliary) const;
 
  private:
   GuestMemory memory_;

@@ -1,11 +1,18 @@
 // The vDSO that a supervised program gets in place of the kernel's: it reads the time from the page
 // behind it, without a system call. ClockPage (clock_page.hpp) is the layout of that page.
+//
+// It is compiled with and without NOISY. Stalls count instructions, so even a branch would change
+// the runs that have no noise.
+#include "sim/linux/tracer/clock_noise.h"
+
 struct clock_page {
   long now;
   long wall_offset;
   unsigned reads;
   unsigned reads_max;
   long read_cost;
+  unsigned long noise;
+  unsigned noise_phase;
 };
 extern volatile struct clock_page clock_page __attribute__((visibility("hidden")));
 
@@ -39,7 +46,12 @@ int __vdso_clock_gettime(int clock, struct timespec* out) {
   if (!is_machine_clock(clock) || ++clock_page.reads >= clock_page.reads_max) {
     return (int)ask_kernel(CLOCK_GETTIME, clock, out);
   }
+#ifdef NOISY
+  long now = clock_page.now +
+             noisy_read_cost(&clock_page.noise, &clock_page.noise_phase, clock_page.reads);
+#else
   long now = clock_page.now + clock_page.read_cost;
+#endif
   clock_page.now = now;
   now += is_wall(clock) ? clock_page.wall_offset : BOOT_TIME * SECOND;
   out->seconds = now / SECOND;

@@ -6,5 +6,6 @@
 namespace rejoin::sim::real {
 
 [[nodiscard]] std::string_view vdso_image();
+[[nodiscard]] std::string_view noisy_vdso_image();
 
 }  // namespace rejoin::sim::real

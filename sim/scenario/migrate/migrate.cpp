@@ -38,15 +38,18 @@ Tree added(Tree value) {
   return value;
 }
 
+bool is_failure_from_before(const Tree& file, std::int64_t simulation_version) {
+  const Tree* const found = file.find("found");
+  if (found == nullptr) return false;
+  const Tree* const version = found->find("simulation-version");
+  return version == nullptr || parse_integer(version->text).value_or(0) < simulation_version;
+}
+
 // A failure that was saved before runs waited for an external system keeps its course.
 void start_without_waiting(Tree& file) {
   constexpr std::int64_t kFirstWaitingVersion = 12;
-  const Tree* const found = file.find("found");
-  if (found == nullptr) return;
-  const Tree* const version = found->find("simulation-version");
-  if (version != nullptr && parse_integer(version->text).value_or(0) >= kFirstWaitingVersion)
-    return;
-  const Mark mark = found->mark;
+  if (!is_failure_from_before(file, kFirstWaitingVersion)) return;
+  const Mark mark = file.find("found")->mark;
   const Tree* const cluster = file.find("cluster");
   const bool is_external = cluster != nullptr && (cluster->find("system") != nullptr ||
                                                   cluster->find("roles") != nullptr);
@@ -55,6 +58,48 @@ void start_without_waiting(Tree& file) {
   Tree& limits = *file.find("limits");
   if (limits.is_map() && limits.find("await-system") == nullptr)
     limits.set("await-system", added(make_scalar("false", mark)));
+}
+
+// Calls `visit` with `cluster.system` and with each role. A system's parameters may stand in these
+// maps, or in a map below its name.
+template <class Visit>
+void for_each_system(Tree& file, const Visit& visit) {
+  Tree* const cluster = file.find("cluster");
+  if (cluster == nullptr) return;
+  if (Tree* const system = cluster->find("system")) visit(*system);
+  if (Tree* const roles = cluster->find("roles")) {
+    for (Entry& role : roles->entries) visit(role.value);
+  }
+}
+
+// The map that has the parameters of a system of real programs. Null for any other system.
+Tree* machine_params_of(Tree& system) {
+  for (const char* const name : {"program", "maelstrom"}) {
+    if (Tree* const value = system.find(name))
+      return value->is_map() && !is_pick(*value) ? value : &system;
+  }
+  return nullptr;
+}
+
+// A failure that was saved before clocks had noise, and before machines had the mounts and the
+// files of a container, keeps its course.
+void keep_plain_machines(Tree& file) {
+  constexpr std::int64_t kFirstContainerVersion = 20;
+  if (!is_failure_from_before(file, kFirstContainerVersion)) return;
+  // A role inherits what the system states.
+  const Tree* shared = file.find("cluster");
+  if (shared != nullptr) shared = shared->find("system");
+  const auto states = [](const Tree* map, const char* key) {
+    return map != nullptr && map->find(key) != nullptr;
+  };
+  for_each_system(file, [&](Tree& system) {
+    Tree* const params = machine_params_of(system);
+    if (params == nullptr) return;
+    for (const char* const key : {"clock-noise", "container"}) {
+      if (!states(params, key) && !states(&system, key) && !states(shared, key))
+        params->set(key, added(make_scalar("false", params->mark)));
+    }
+  });
 }
 
 // Names that look like a range, such as `key-1-key-2`, used to be written without quotes.
@@ -96,7 +141,10 @@ Tree migrate(Tree tree, const std::string& file, bool is_base, std::vector<std::
   migrate_file::check_format(tree, problems, notes);
   use_current_names(tree, problems);
   relocate_saved_failure(tree, file, notes);
-  if (!is_base) migrate_file::start_without_waiting(tree);
+  if (!is_base) {
+    migrate_file::start_without_waiting(tree);
+    migrate_file::keep_plain_machines(tree);
+  }
   if (Tree* const timeline = tree.find("timeline"); timeline != nullptr && is_generated(tree))
     migrate_file::migrate_steps(timeline->items);
   return tree;
@@ -108,8 +156,14 @@ Tree hashed_form(Tree file) {
     migrate_file::unquote_keys(*timeline);
     for (Tree& step : timeline->items) step.erase("origin");
   }
+  const auto is_added = [](const Entry& entry) { return entry.value.is_migrated; };
+  migrate_file::for_each_system(file, [&](Tree& system) {
+    std::erase_if(system.entries, is_added);
+    if (Tree* const params = migrate_file::machine_params_of(system))
+      std::erase_if(params->entries, is_added);
+  });
   if (Tree* const limits = file.find("limits")) {
-    std::erase_if(limits->entries, [](const Entry& entry) { return entry.value.is_migrated; });
+    std::erase_if(limits->entries, is_added);
     if (limits->is_migrated && limits->entries.empty()) file.erase("limits");
   }
   return file;

@@ -290,7 +290,7 @@ class Mistakes(Deployed):
             self.rejected("is a directory", one(f"files: {{ {path}: {{ text: a }} }}") + WAIT)
 
     def test_a_hint_knows_the_keys_of_a_role(self):
-        self.rejected("`data`", ROLES.replace("data:", "date:") + WAIT)
+        self.rejected("`data`", ROLES.replace("data:", "datta:") + WAIT)
 
     def test_a_driver_logs_as_its_client_and_has_no_default_level(self):
         scenario = one("driver: \"sh -c 'echo hello >&2; sleep 999'\"") + WAIT

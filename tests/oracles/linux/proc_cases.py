@@ -1,5 +1,6 @@
 """/proc, /sys and /dev, and the tools that read them."""
 
+import ctypes
 import fcntl
 import mmap
 import os
@@ -8,6 +9,7 @@ import shutil
 import signal
 import socket
 import stat
+import struct
 import subprocess
 import sys
 import termios
@@ -172,6 +174,45 @@ def test_the_files_that_monitoring_reads_exist():
         text(f"/proc/{name}")
 
 
+def test_auxv_agrees_with_the_vector_on_the_stack():
+    libc.getauxval.restype = ctypes.c_ulong
+    with open("/proc/self/auxv", "rb") as file:
+        entries = list(struct.iter_unpack("QQ", file.read()))
+    same(entries[-1], (0, 0))
+    for key in 3, 6, 7, 9, 11, 25, 31, 33:  # among them the page size, the entry point and the vDSO
+        same(dict(entries)[key], libc.getauxval(key))
+
+
+def test_sys_describes_each_network_interface():
+    probe = socket.socket()
+    for index, name in socket.if_nameindex():
+        folder = f"/sys/class/net/{name}"
+        request = name.encode().ljust(40, b"\0")
+        same(int(text(f"{folder}/ifindex")), index)
+        same(int(text(f"{folder}/mtu")), struct.unpack_from("i", fcntl.ioctl(probe, 0x8921, request), 16)[0])
+        if text(f"{folder}/type") == "1\n":
+            same(text(f"{folder}/address"), fcntl.ioctl(probe, 0x8927, request)[18:24].hex(":") + "\n")
+        assert os.path.islink(folder) and int(text(f"{folder}/statistics/rx_bytes")) >= 0
+    names = "address operstate flags type carrier".split()
+    same([text(f"/sys/class/net/lo/{name}").strip() for name in names], ["00:00:00:00:00:00", "unknown", "0x9", "772", "1"])
+
+
+def test_the_files_that_runtimes_read_exist():
+    for name in "partitions self/uid_map self/oom_adj sys/net/ipv4/tcp_rmem sys/vm/overcommit_ratio sys/kernel/shmmax".split():
+        assert text(f"/proc/{name}"), name
+    for name in "kernel_max cpu0/cache/index0/coherency_line_size cpu0/topology/core_siblings_list".split():
+        assert text(f"/sys/devices/system/cpu/{name}"), name
+
+
+@guest_only("Documentation/admin-guide/cgroup-v2.rst; the host's limits are its own")
+def test_the_cgroup_has_the_limits_of_the_machine():
+    assert " /sys/fs/cgroup cgroup2 " in text("/proc/mounts")
+    same(int(text("/sys/fs/cgroup/memory.max")), int(text("/proc/meminfo").split()[1]) * 1024)
+    same(text("/sys/fs/cgroup/cpuset.cpus.effective"), text("/sys/devices/system/cpu/online"))
+    same(text("/sys/fs/cgroup/cpu.max"), "max 100000\n")
+    assert str(os.getpid()) in text("/sys/fs/cgroup/cgroup.procs").split()
+
+
 @guest_only("proc(5); containers mount /proc/sys read-only")
 def test_settings_cannot_be_written():
     for path in "/proc/sys/vm/overcommit_memory", "/proc/meminfo", "/sys/kernel/mm/transparent_hugepage/enabled":
@@ -191,7 +232,7 @@ def test_every_listed_name_exists_with_its_own_inode():
                 same((entry.inode(), entry.is_symlink()), (status.st_ino, stat.S_ISLNK(status.st_mode)))
                 assert status.st_ino not in seen, entry.path
                 seen.add(status.st_ino)
-                if stat.S_ISREG(status.st_mode):
+                if stat.S_ISREG(status.st_mode) and entry.name != "auxv":
                     assert "memfd" not in text(entry.path), entry.path
 
 

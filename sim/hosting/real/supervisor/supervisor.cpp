@@ -1,4 +1,5 @@
 #include "sim/hosting/real/supervisor/supervisor.hpp"
+#include "sim/hosting/real/date_hint.hpp"
 
 #include <sys/wait.h>
 
@@ -336,6 +337,7 @@ void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<vo
   const auto output = std::make_shared<Lines>(node_.os(), [this, errand](std::string_view line) {
     if (!errand->is_quiet) node_.machine().log(line);
     node_.watch_for_reports(line);
+    if (errand->hint.empty()) errand->hint = date_hint_of_line(line, node_.options());
     std::string& all = errand->output;
     (all += all.empty() ? "" : "\n") += line;
     if (all.size() > supervising::kOutputBytesMax) {

@@ -21,14 +21,13 @@ std::string processor_list(const Subject& subject) {
   return count == 1 ? "0\n" : formatted("0-%d\n", count - 1);
 }
 
-namespace machine {
-
-namespace {
-
-// Agrees with sysinfo(2).
 std::uint64_t free_kilobytes(const Subject& subject) {
   return subject.os->options().memory_bytes / 1024 / 4 * 3;
 }
+
+namespace machine {
+
+namespace {
 
 std::string meminfo(const Subject& subject) {
   const std::uint64_t total = subject.os->options().memory_bytes / 1024;
@@ -158,6 +157,10 @@ std::string boot_id(const Subject& subject) {
 std::string cpuinfo(const Subject& subject) {
   return cpuinfo_text(subject.os->options().processors);
 }
+std::string file_systems(const Subject& subject) {
+  return std::string("nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n") +
+         (subject.os->options().is_container ? "nodev\tcgroup2\n" : "") + "\text4\n";
+}
 std::string host_name(const Subject& subject) {
   return subject.os->options().host_name + '\n';
 }
@@ -175,7 +178,6 @@ constexpr Row device(std::string_view path, ::dev_t number) {
   return {.path = path, .mode = S_IFCHR | 0666, .device = number};
 }
 
-// The rows of a directory must be next to each other.
 constexpr Row kRows[] = {
     link_to("/dev/fd", "/proc/self/fd"),
     device("/dev/full", kFull),
@@ -192,10 +194,8 @@ constexpr Row kRows[] = {
 
     fixed("/proc/cmdline", "root=/dev/sda1 rw\n"),
     {"/proc/cpuinfo", cpuinfo},
-    fixed("/proc/diskstats",
-          "   8       0 sda 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"
-          "   8       1 sda1 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"),
-    fixed("/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"),
+    {"/proc/diskstats", diskstats_text},
+    {"/proc/filesystems", file_systems},
     {"/proc/loadavg", loadavg},
     {"/proc/locks", locks},
     {"/proc/meminfo", meminfo},
@@ -233,7 +233,7 @@ constexpr Row kRows[] = {
     setting("/proc/sys/net/core/wmem_max", "212992\n"),
     setting("/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"),
     setting("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0\n"),
-    setting("/proc/sys/net/ipv4/tcp_fastopen", "0\n"),
+    setting("/proc/sys/net/ipv4/tcp_fastopen", "1\n"),
     setting("/proc/sys/net/ipv4/tcp_fin_timeout", "60\n"),
     setting("/proc/sys/net/ipv4/tcp_keepalive_intvl", "75\n"),
     setting("/proc/sys/net/ipv4/tcp_keepalive_probes", "9\n"),

@@ -1,4 +1,4 @@
-// /proc/PID/mounts and /proc/PID/mountinfo (proc(5)).
+// /proc/PID/mounts, /proc/PID/mountinfo and /proc/diskstats (proc(5)).
 #include <sys/sysmacros.h>
 
 #include "sim/linux/descriptors/formatted.hpp"
@@ -41,6 +41,10 @@ std::vector<Listed> mounts_of(Linux& os) {
       {dev, root, "/dev", "rw,nosuid,relatime", "tmpfs", "tmpfs"},
       {makedev(0, kSharedMemoryMinor), dev, "/dev/shm", "rw,nosuid,nodev,relatime", "tmpfs", "shm"},
   };
+  if (os.options().is_container) {
+    out.push_back({makedev(0, kCgroupMinor), sys, std::string(kCgroupFolder), "ro" + safe,
+                   "cgroup2", "cgroup"});
+  }
   const std::vector<DiskMount>& all = os.files().mounts().all();
   for (Partition partition = 1; partition < all.size(); ++partition) {
     const DiskMount& mount = all[partition];
@@ -56,6 +60,17 @@ std::vector<Listed> mounts_of(Linux& os) {
 
 }  // namespace
 }  // namespace mount_files
+
+std::string diskstats_text(const Subject& subject) {
+  constexpr const char* kCounters = "0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0";
+  std::string out = formatted("   8       0 sda %s\n", kCounters);
+  for (Partition each = 0; each < subject.os->files().mounts().all().size(); ++each) {
+    const ::dev_t device = device_of_partition(each);
+    out += formatted("%4u %7u %s %s\n", major(device), minor(device),
+                     name_of_partition(each).c_str(), kCounters);
+  }
+  return out;
+}
 
 std::string mounts_text(const Subject& subject) {
   std::string out;

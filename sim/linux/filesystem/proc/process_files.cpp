@@ -224,7 +224,6 @@ std::string network(const Subject& subject) {
 
 constexpr ::mode_t kLink = S_IFLNK | 0777;
 
-// The rows of a directory must be next to each other.
 constexpr Row kRows[] = {
     fixed("PID/cgroup", "0::/\n"),
     {"PID/cmdline", cmdline},

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "model/hash.hpp"
@@ -85,13 +86,40 @@ bool match_in_process(Found& found, std::string_view path) {
   return true;
 }
 
+std::vector<Row> joined(std::span<const Row> rows, std::span<const Row> more) {
+  std::vector<Row> out(rows.begin(), rows.end());
+  out.insert(out.end(), more.begin(), more.end());
+  return out;
+}
+
 std::span<const Row> rows_for(const Found& found) {
-  return found.subject.process != nullptr ? process_rows() : machine_rows();
+  const bool is_of_process = found.subject.process != nullptr;
+  if (!found.subject.os->options().is_container) {
+    return is_of_process ? process_rows() : machine_rows();
+  }
+  static const std::vector<Row> of_process = joined(process_rows(), container_process_rows());
+  static const std::vector<Row> of_machine = joined(machine_rows(), container_machine_rows());
+  return is_of_process ? of_process : of_machine;
 }
 
 bool is_below(std::string_view path, std::string_view directory) {
   return path.size() > directory.size() && path[directory.size()] == '/' &&
          path.starts_with(directory);
+}
+
+// Replaces a name of a Family in the key with `#`.
+void match_family(Found& found) {
+  for (const Family& family : families()) {
+    if (!is_below(found.key, family.directory)) continue;
+    std::string_view rest = std::string_view(found.key).substr(family.directory.size());
+    const std::vector<std::string> names = family.names(*found.subject.os);
+    const auto name = std::ranges::find(names, take_component(rest, "/").value_or(""));
+    if (name == names.end()) return;
+    found.subject.item = *name;
+    found.subject.number = static_cast<int>(name - names.begin());
+    found.key = std::string(family.directory) + "/#" + std::string(rest);
+    return;
+  }
 }
 
 std::optional<Found> look_up(Linux& os, const GuestThread& thread, const std::string& path) {
@@ -112,6 +140,7 @@ std::optional<Found> look_up(Linux& os, const GuestThread& thread, const std::st
     if (!has_terminal(os, found.subject.number)) return std::nullopt;
     found.key = "/dev/pts/#" + std::string(rest);
   }
+  match_family(found);
   for (const Row& row : rows_for(found)) {
     if (row.path == found.key) found.row = &row;
     if (found.row != nullptr || is_below(row.path, found.key)) return found;
@@ -134,9 +163,10 @@ FileStatus status_of_found(const Found& found, const std::string& path) {
   const bool is_of_process = subject.process != nullptr;
   const Nanoseconds age =
       is_of_process ? subject.os->now() - subject.process->started : uptime_of(*subject.os);
-  const unsigned minor = path.starts_with("/proc")  ? kProcMinor
-                         : path.starts_with("/sys") ? kSysMinor
-                                                    : kDevMinor;
+  const unsigned minor = path.starts_with("/proc")             ? kProcMinor
+                         : is_at_or_below(path, kCgroupFolder) ? kCgroupMinor
+                         : path.starts_with("/sys")            ? kSysMinor
+                                                               : kDevMinor;
   FileStatus out{.mode = S_IFDIR | 0555, .id = inode_of(path), .device = makedev(0, minor)};
   out.modified = out.accessed = out.changed = subject.os->wall_now() - age;
   out.user = out.group = is_of_process ? kGuestUser : 0;
@@ -168,6 +198,9 @@ FileStatus status_of_found(const Found& found, const std::string& path) {
 std::vector<std::string> items_of(const Found& directory) {
   const GuestProcess* const process = directory.subject.process;
   if (directory.key == "PID/net") return proc_net_names();
+  for (const Family& family : families()) {
+    if (family.directory == directory.key) return family.names(*directory.subject.os);
+  }
   std::vector<std::string> out;
   if (directory.key == "/dev/pts") {
     for (int n = 0; n < std::ssize(directory.subject.os->terminals()); ++n) {
@@ -304,14 +337,12 @@ std::vector<DirectoryEntry> list_special(Linux& os, const GuestThread& thread,
   const auto add = [&](const std::string& name, unsigned char type) {
     out.push_back({.name = name, .id = special::inode_of(path + '/' + name), .type = type});
   };
-  // The rows of a directory are next to each other.
-  std::string_view previous;
+  std::set<std::string_view> listed;
   for (const special::Row& row : special::rows_for(*found)) {
     if (!special::is_below(row.path, found->key)) continue;
     const std::string_view rest = row.path.substr(found->key.size() + 1);
     const std::string_view name = rest.substr(0, rest.find('/'));
-    if (std::exchange(previous, name) == name || (name == "task" && found->subject.is_task))
-      continue;
+    if (!listed.insert(name).second || (name == "task" && found->subject.is_task)) continue;
     const auto type = static_cast<unsigned char>(IFTODT(name == rest ? row.mode : S_IFDIR));
     if (name.ends_with('#')) {
       for (const std::string& each : special::items_of(*found)) add(each, type);

@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/linux/descriptors/open_file.hpp"
 #include "sim/linux/filesystem/inode.hpp"
@@ -27,7 +28,8 @@ struct Subject {
 };
 
 struct Row {
-  // `#` stands for a descriptor, a processor, a terminal or a file of /proc/net.
+  // `#` stands for a descriptor, a processor, a terminal, a file of /proc/net or a name of a
+  // Family.
   std::string_view path;
   // The contents, or the target of a link. If null, they are `fixed`.
   std::string (*text)(const Subject&) = nullptr;
@@ -50,6 +52,16 @@ constexpr Row link_to(std::string_view path, std::string_view target) {
 // The paths start with "PID", for both /proc/PID and /proc/PID/task/TID.
 [[nodiscard]] std::span<const Row> process_rows();
 [[nodiscard]] std::span<const Row> machine_rows();
+// Further rows of both kinds, with LinuxOptions::is_container.
+[[nodiscard]] std::span<const Row> container_process_rows();
+[[nodiscard]] std::span<const Row> container_machine_rows();
+
+// A directory of /sys in which `#` stands for one of these names. Subject::number is its index.
+struct Family {
+  std::string_view directory;
+  std::vector<std::string> (*names)(Linux&) = nullptr;
+};
+[[nodiscard]] std::span<const Family> families();
 
 // Device numbers. The high byte is the major number.
 inline constexpr ::dev_t kNull = 0x103, kZero = 0x105, kFull = 0x107, kRandom = 0x108,
@@ -65,8 +77,11 @@ inline constexpr ::dev_t kNull = 0x103, kZero = 0x105, kFull = 0x107, kRandom = 
 inline constexpr unsigned kVirtualKilobytes = 500'000, kResidentKilobytes = 20'000;
 
 [[nodiscard]] Nanoseconds uptime_of(const Linux& os);
+// Agrees with sysinfo(2).
+[[nodiscard]] std::uint64_t free_kilobytes(const Subject& subject);
 // "0-3\n".
 [[nodiscard]] std::string processor_list(const Subject& subject);
+[[nodiscard]] std::string diskstats_text(const Subject& subject);
 [[nodiscard]] std::string mounts_text(const Subject& subject);
 [[nodiscard]] std::string mountinfo_text(const Subject& subject);
 [[nodiscard]] std::string maps_text(const Subject& subject);
