@@ -1,6 +1,6 @@
 # Defines rejoin::NAME for the C libraries that have no CMake files in Debian 12. This file is installed
 # next to rejoin-config.cmake.
-foreach(rejoin_name IN ITEMS utf8proc cmark-gfm cmark-gfm-extensions)
+foreach(rejoin_name IN ITEMS utf8proc cmark-gfm cmark-gfm-extensions crypto)
   if(REJOIN_STATIC)
     find_library(${rejoin_name}_LIBRARY lib${rejoin_name}.a REQUIRED)
   else()

@@ -23,7 +23,7 @@ function(rejoin_report_missing)
   endif()
 endfunction()
 
-# Sets `sqlite`, `re2`, `yaml`, `fmt`, `utf8proc` and `cmark` to the libraries to link.
+# Sets `sqlite`, `re2`, `yaml`, `fmt`, `utf8proc`, `cmark` and `crypto` to the libraries to link.
 macro(rejoin_name_libraries)
   find_package(SQLite3 REQUIRED)
   set(sqlite SQLite::SQLite3)
@@ -35,6 +35,7 @@ macro(rejoin_name_libraries)
   include(${PROJECT_SOURCE_DIR}/sim/cmake/c_libraries.cmake)
   set(utf8proc rejoin::utf8proc)
   set(cmark rejoin::cmark-gfm-extensions rejoin::cmark-gfm)
+  set(crypto rejoin::crypto)
   set(yaml yaml-cpp)
   if(TARGET yaml-cpp::yaml-cpp)  # since 0.8
     set(yaml yaml-cpp::yaml-cpp)
