@@ -254,6 +254,14 @@ if(REJOIN_REAL)
   rejoin_test("e2e/servers: each program of the manual's table does what its row says" TIER nightly
     TARGETS rejoin PACKAGES ${go} ${java} rustc@rustc nodejs@node socat
     COMMAND ${here}/e2e/servers/programs.sh ${rejoin})
+  foreach(subject Clocks Dates Mounts Volumes)
+    rejoin_test("e2e/machine: ${subject}" TIER default TARGETS rejoin PACKAGES openssl
+      COMMAND python3 -B ${here}/e2e/machine/machine.py ${rejoin} ${subject})
+  endforeach()
+  foreach(subject AspNet Rustls)
+    rejoin_test("e2e/machine: ${subject}" TIER nightly TARGETS rejoin PACKAGES openssl
+      COMMAND python3 -B ${here}/e2e/machine/machine.py ${rejoin} ${subject})
+  endforeach()
   foreach(subject Roles Setup Operators Leader Drivers Assertions BadInput Searches)
     rejoin_test("e2e/servers: deployment, ${subject}" TIER default TARGETS rejoin
       COMMAND python3 -B ${here}/e2e/servers/deployment.py ${rejoin} ${subject})
