@@ -50,8 +50,10 @@ target_include_directories(rejoin_test_released PRIVATE sim/hosting/released)
 add_library(rejoin_test_lists MODULE sim/hosting/lists.c)
 target_include_directories(rejoin_test_lists PRIVATE ${PROJECT_SOURCE_DIR})
 rejoin_suite(run FOLDERS sim/system sim/run sim/run/recovery sim/hosting sim/hosting/trace sim/os
+    sim/os/image
   LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
-  TARGETS rejoin_test_system rejoin_test_released rejoin_test_lists)
+  TARGETS rejoin_test_system rejoin_test_released rejoin_test_lists
+  EXTENDED_PACKAGES umoci skopeo)
 target_compile_definitions(run_test PRIVATE REJOIN_TEST_SYSTEM="$<TARGET_FILE:rejoin_test_system>"
   REJOIN_TEST_RELEASED="$<TARGET_FILE:rejoin_test_released>"
   REJOIN_TEST_LISTS="$<TARGET_FILE:rejoin_test_lists>")

@@ -11,3 +11,17 @@ foreach(rejoin_name IN ITEMS utf8proc cmark-gfm cmark-gfm-extensions crypto)
     set_target_properties(rejoin::${rejoin_name} PROPERTIES IMPORTED_LOCATION ${${rejoin_name}_LIBRARY})
   endif()
 endforeach()
+
+# Defines rejoin::images, for all that sim/os/image links. Only tar, gzip and zstd of libarchive are
+# used, so a static link needs none of its other dependencies.
+if(NOT TARGET rejoin::images)
+  add_library(rejoin::images INTERFACE IMPORTED)
+  set(rejoin_names archive crypto)
+  if(REJOIN_STATIC)
+    set(rejoin_names libarchive.a libzstd.a libz.a libcrypto.a)
+  endif()
+  foreach(rejoin_name IN LISTS rejoin_names)
+    find_library(${rejoin_name}_LIBRARY ${rejoin_name} REQUIRED)
+    target_link_libraries(rejoin::images INTERFACE ${${rejoin_name}_LIBRARY})
+  endforeach()
+endif()
