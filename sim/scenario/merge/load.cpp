@@ -8,6 +8,7 @@
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/migrate/migrate.hpp"
 #include "sim/scenario/parse/builtin.hpp"
+#include "sim/scenario/parse/hints/deployment_file.hpp"
 #include "sim/scenario/parse/on_disk.hpp"
 #include "sim/scenario/parse/yaml.hpp"
 
@@ -51,6 +52,8 @@ void add_file(const std::string& file, const std::string& text, LoadOptions opti
     return add_file(name, std::string(keyed->text), options, trees, out, problems);
   }
   out.files.push_back(file);
+  if (const auto error = deployment_file_error(file, text))
+    return problems.add({std::make_shared<Source>(Source{file, {}})}, *error);
   std::optional<Tree> tree = parse_yaml(file, text, problems);
   if (!tree) return;
   if (!tree->is_map()) {

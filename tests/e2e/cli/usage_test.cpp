@@ -264,6 +264,17 @@ TEST_CASE("a page or report that rejoin wrote is no scenario, and says how to ge
             "  hint: its scenario is scenarios/seed/t0-t5.yaml\n");
 }
 
+TEST_CASE("a Compose file given as a scenario is answered with one line") {
+  const test::Scratch scratch;
+  const std::string file = scratch.write("stack.yml", "services:\n  kv: { image: kv }\n");
+  for (const char* command : {"run", "fuzz", "validate"}) {
+    const test::Finished done = test::rejoin({command, file});
+    CHECK(done.err == file + ": error: this is a Compose file, not a scenario: convert it with " +
+                          "`rejoin init --compose " + file + "`\n");
+    CHECK(done.status == 2);
+  }
+}
+
 TEST_CASE("a file that is missing or wrong keeps the others from running") {
   const test::Finished missing = test::rejoin({"run", kSeed, "nowhere.yaml"});
   CHECK(missing.err ==
