@@ -128,6 +128,20 @@ class Dev(unittest.TestCase):
         self.dev("test", "tidy")
         self.assertRegex(self.calls, r"build/quick --target tidy_test\n.*run.py run build/quick --name=tidy\n$")
 
+    def test_compose_is_fetched_once_for_the_tests_that_ask_for_it(self):
+        self.mock("mv", f'{shutil.which("mv")} "$@"')
+        self.mock("python3", 'if [ "$3" = needs ]; then echo step=compose; else docker-compose version; fi')
+        self.dev("test", "--extended")
+        self.assertIn("run.py run", self.calls)
+        self.assertNotIn("docker-compose", self.calls)
+        self.mock("../package/bin/docker-compose")
+        self.mock("micromamba", 'mv package "$5"')
+        self.dev("test", "--extended")
+        self.assertRegex(self.calls, r"(?s)micromamba create .* conda-forge docker-compose=.*docker-compose version")
+        self.dev("test", "--extended")
+        self.assertNotIn("micromamba", self.calls)
+        self.assertIn("docker-compose version", self.calls)
+
     def test_all_tiers_share_the_quick_build(self):
         for flag, tiers in [("--all", "default --tier=extended"), ("--extended", "extended"), ("--nightly", "nightly")]:
             self.dev("test", flag)

@@ -2,7 +2,7 @@
 # label, and a line in needs.tsv, from which `./dev test` learns what to install and build first:
 #   TARGETS   CMake targets. One that is not defined, for lack of a library, is left out.
 #   PACKAGES  Debian packages. PACKAGE@PROGRAM is installed only if PROGRAM is not in PATH.
-#   STEPS     preparations that ./dev knows: engines, node-modules, playground.
+#   STEPS     preparations that ./dev knows: compose, engines, node-modules, playground.
 
 # rejoin_record_needs(test|folder|unsupported NAME TIER): records its_TARGETS, its_PACKAGES and its_STEPS.
 function(rejoin_record_needs kind name tier)
