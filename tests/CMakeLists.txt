@@ -68,7 +68,8 @@ rejoin_suite(explore FOLDERS reports e2e/exponents sim/play sim/explore sim/expl
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
 rejoin_suite(metamorphic MERGE_INTO explore FOLDERS oracles/metamorphic
   LINK rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE})
-rejoin_suite(app MERGE_INTO explore FOLDERS sim/app sim/serve e2e/cli e2e/compare oracles/digests rules/manual
+rejoin_suite(app MERGE_INTO explore FOLDERS sim/app sim/app/deployments sim/serve e2e/cli e2e/compare
+    oracles/digests rules/manual
   LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
   TARGETS rejoin rejoin_digest_table PACKAGES git
   EXTENDED_TARGETS rejoin-hunt EXTENDED_PACKAGES fish zsh groff-base mandoc)
