@@ -42,7 +42,7 @@ Tree map_tree(const TextMap& texts) {
 }
 
 std::string variables_text(const TextMap& variables) {
-  return command_text(
+  return quoted_words(
       texts_of(variables, [](const auto& each) { return each.first + '=' + each.second; }));
 }
 
@@ -61,8 +61,8 @@ Tree volumes_tree(const Service& service) {
 Tree service_tree(const Service& service, const NodesByService& nodes) {
   Tree out = sim::make_map({});
   put(out, "image", service.image);
-  put(out, "program", command_text(service.program));
-  put(out, "arguments", command_text(service.arguments));
+  put(out, "program", quoted_words(service.program));
+  put(out, "arguments", quoted_words(service.arguments));
   put(out, "workdir", service.workdir);
   put(out, "env-files", list_tree(service.env_files));
   put(out, "volumes", volumes_tree(service));
@@ -75,7 +75,7 @@ Tree service_tree(const Service& service, const NodesByService& nodes) {
     for (const std::string& node : nodes.at(other)) put(after, node, condition);
   }
   put(out, "start-after", after);
-  put(out, "healthy", command_text(service.healthy));
+  put(out, "healthy", quoted_words(service.healthy));
   put(out, "restart", service.restart);
   return out;
 }
@@ -144,13 +144,21 @@ void put_role(Tree& out, const Role& role, const NodesByService& nodes, Notes& n
   put(out, "per-node", per_node);
 }
 
-// The port that most services of the role name, and of those the one named first.
-std::uint16_t commonest_port(const Role& role) {
+// A port on which a well-known store serves clients, or else the one that most services name.
+std::uint16_t client_port(const Role& role) {
+  constexpr std::uint16_t kWellKnown[] = {2181, 2379, 3306, 4001, 4222, 5432, 5672,  5984,
+                                          6379, 8123, 8500, 9042, 9092, 9200, 26257, 27017};
   std::vector<std::uint16_t> ports;
-  for (const Service* service : role.services)
+  for (const Service* service : role.services) {
     ports.insert(ports.end(), service->ports.begin(), service->ports.end());
-  const auto best = std::ranges::max_element(
-      ports, {}, [&](std::uint16_t port) { return std::ranges::count(ports, port); });
+    const Words words = split_at(join(service->command(), " "), " =");
+    const auto option = std::ranges::find(words, "--port");
+    if (words.end() - option < 2) continue;
+    if (const auto port = parse_number<std::uint16_t>(option[1])) ports.push_back(*port);
+  }
+  const auto best = std::ranges::max_element(ports, {}, [&](std::uint16_t port) {
+    return std::pair(std::ranges::count(kWellKnown, port), std::ranges::count(ports, port));
+  });
   return best == ports.end() ? std::uint16_t{0} : *best;
 }
 
@@ -165,7 +173,7 @@ ImportedCluster cluster_of(const std::vector<Role>& roles, Notes notes) {
     for (const Service* service : role.services) {
       for (const Instance& instance : service->instances) {
         nodes[service->name].push_back("node-" + std::to_string(++count));
-        if (!instance.title.empty()) out.titles.push_back(instance.title);
+        if (!instance.title.empty()) out.titles.push_back(service->name);
         ++sizes[role.name];
       }
     }
@@ -191,7 +199,7 @@ ImportedCluster cluster_of(const std::vector<Role>& roles, Notes notes) {
     put(out.cluster, "roles", all);
   }
   out.notes = notes.sentences();
-  out.likely_port = commonest_port(roles.front());
+  out.likely_port = client_port(roles.front());
   return out;
 }
 

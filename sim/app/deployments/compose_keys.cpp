@@ -1,6 +1,6 @@
 #include "sim/app/deployments/compose_keys.hpp"
 
-#include "model/text/strings.hpp"
+#include "model/listing.hpp"
 
 namespace rejoin::app::deployments {
 
@@ -48,7 +48,7 @@ constexpr UnhonouredKeys kUnhonouredKeys[] = {
     {" deploy.restart_policy.delay deploy.restart_policy.window ",
      "rejoin decides when a program restarts"},
     {" cpus cpu_count cpu_quota cpu_period cpu_shares cpuset deploy.resources.limits.cpus ",
-     "`cpus` in the scenario sets the number of processors that a program sees"},
+     "`processors` in the scenario sets the number that a program sees"},
     {" ulimits ", "a node has the limits of the simulated Linux"},
     {" sysctls ", "a node has the settings of the simulated Linux"},
     {" privileged cap_add cap_drop security_opt ", "the simulated Linux has no such permissions"},
@@ -82,13 +82,10 @@ class KeyAudit {
 
   void report(Notes& notes) const {
     for (const auto& [reason, found] : unhonoured_) {
-      std::string keys;
-      for (const std::string& key : found.keys) keys += (keys.empty() ? "`" : ", `") + key + '`';
-      const std::string end = reason.starts_with(' ') ? "." : ": " + reason + '.';
-      if (found.owners.empty()) notes.add("Not honoured: " + keys + end);
-      for (const std::string& owner : found.owners)
-        notes.add("Not honoured for {}: " + keys + (end == "." ? end : " (" + reason + ")."),
-                  owner);
+      const std::string keys = '`' + join(found.keys, "`, `") + '`';
+      const std::string end = keys + (reason.starts_with(' ') ? "." : " (" + reason + ").");
+      if (found.owners.empty()) notes.add("Not honoured: " + end);
+      for (const std::string& owner : found.owners) notes.add("Not honoured for {}: " + end, owner);
     }
     for (const std::string& key : without_effect_)
       notes.add("These keys have no effect in a simulation: {}.", '`' + key + '`');

@@ -1,8 +1,9 @@
 #include "sim/app/deployments/compose_names.hpp"
 
 #include <algorithm>
+#include <utility>
 
-#include "model/listing.hpp"
+#include "model/system.hpp"
 #include "model/text/strings.hpp"
 
 namespace rejoin::app::deployments {
@@ -131,6 +132,40 @@ void read_names(const Json& model, std::vector<Service>& services, Notes& notes)
     read_network_mode(text_field(definition, "network_mode"), service, services, notes);
   }
   note_isolation(model, services, notes);
+}
+
+Outcome settle_addresses(const Json& model, const std::vector<Role>& roles, Notes& notes) {
+  std::vector<Instance*> nodes;
+  std::map<std::string, const Instance*> usual;
+  for (const Role& role : roles) {
+    for (Service* service : role.services) {
+      for (Instance& instance : service->instances) {
+        nodes.push_back(&instance);
+        usual[ip_address_of(NodeId(static_cast<std::uint32_t>(nodes.size())))] = &instance;
+      }
+    }
+  }
+  std::string texts;
+  for (const Json& service : model.at("services")) {
+    for (const char* key : {"entrypoint", "command", "environment", "healthcheck"})
+      texts += field(service, key).dump();
+  }
+  const Words words = split_at(texts, "\" ,=:/@;'");
+  for (Instance* node : nodes) {
+    if (!usual.contains(node->address)) continue;
+    const std::string address = std::exchange(node->address, {});
+    if (usual.at(address) == node) continue;
+    if (is_any_of(address, words)) {
+      return tl::unexpected("the `ipv4_address` " + address + " of " + node->title +
+                            " is the one that rejoin gives to " + usual.at(address)->title +
+                            ": use host names, or a subnet outside 10.0.0.0/15");
+    }
+    notes.add(
+        "The `ipv4_address` of {} is not honoured, since rejoin gives it to another node. If a "
+        "mounted file has it, use a subnet outside 10.0.0.0/15.",
+        node->title);
+  }
+  return {};
 }
 
 }  // namespace rejoin::app::deployments

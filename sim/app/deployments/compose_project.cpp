@@ -169,7 +169,12 @@ void run_on_host(Service& service, Words program, Notes& notes) {
   const bool is_mounted = std::ranges::any_of(service.mounts, contains_first) ||
                           std::ranges::any_of(service.volumes, contains_first);
   const auto again = std::ranges::find(program, name, base_name);
-  const std::size_t dash = own.find('-');
+  // The programs of one package have a common prefix: redis-cli and redis-server, mongos and
+  // mongod.
+  const std::string image = base_name(without_tag(service.image));
+  const bool is_plain = name.find('.') == std::string::npos;
+  const std::string prefix = own.starts_with(image) ? image : own.substr(0, own.find('-') + 1);
+  const bool is_sibling = is_plain && !prefix.empty() && name.starts_with(prefix) && name != image;
   if (!service.workdir.empty() && program.front().starts_with("./"))
     program.front().replace(0, 1, "/app");
   if (again != program.end() &&
@@ -185,19 +190,20 @@ void run_on_host(Service& service, Words program, Notes& notes) {
         "does not find the one of --replace, change its path in the scenario.",
         service.name);
     program = std::exchange(words, {});
-  } else if (dash != std::string::npos && name.starts_with(own.substr(0, dash + 1)) &&
-             name.find('.') == std::string::npos) {
-    // Another program of the same package, as redis-cli is to redis-server.
+  } else if (is_sibling) {
     program = {program.front().substr(0, program.front().size() - own.size()) + name};
     notes.add("The command of {} names `" + name + "`, so that program of the host runs.",
               service.name);
     words.erase(words.begin());
-  } else if (!service.program.empty() || name == base_name(without_tag(service.image)) ||
+  } else if (!service.program.empty() || (is_plain && name.starts_with(image)) ||
              first.find("bin/") != std::string::npos) {
     notes.add("`" + own + "` takes the place of `" + first + "` in the command of {}.",
               service.name);
     words.erase(words.begin());
   }
+  if (!service.environment.empty() || !service.env_files.empty())
+    notes.add("Variables that only the image's entry point reads have no effect on {}.",
+              service.name);
   if (!service.healthy.empty())
     notes.add("Without an image, the health check of {} runs programs of the host.", service.name);
   service.image.clear();
@@ -356,6 +362,8 @@ tl::expected<ConvertedProject, std::string> convert_compose(const ComposeProject
   if (!roles) return tl::unexpected(roles.error());
   if (const Outcome safe = check_engine_sockets(model, *roles, notes); !safe)
     return tl::unexpected(safe.error());
+  if (const Outcome free = settle_addresses(model, *roles, notes); !free)
+    return tl::unexpected(free.error());
   const auto to_build = replace_images(model, *roles, options, notes);
   if (!to_build) return tl::unexpected(to_build.error());
   for (Service& service : services) {

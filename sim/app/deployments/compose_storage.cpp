@@ -45,16 +45,6 @@ std::string normal_target(const std::string& path) {
   return '/' + std::string(trimmed(normal, "/"));
 }
 
-void mount_read_only(Service& service, const std::string& target, const std::string& path,
-                     Notes& notes) {
-  if (target != "/app" && target != "/data") {
-    service.mounts[target] = path;
-    return;
-  }
-  service.volumes[target] = path;
-  notes.add(target + " is writable on {}, although the file mounts it read-only.", service.name);
-}
-
 void read_bind(Service& service, const std::string& source, const std::string& target,
                bool is_writable, VolumeUses& uses, Notes& notes) {
   if (is_engine_socket(source)) return;  // See check_engine_sockets.
@@ -70,7 +60,8 @@ void read_bind(Service& service, const std::string& source, const std::string& t
   const bool is_missing_file =
       !exists && std::filesystem::path(target).has_extension() && !target.ends_with(".d");
   const bool starts_empty = !exists || (is_directory && has_no_files(source));
-  if (is_missing_file || (!exists && !is_writable)) {
+  const bool is_for_settings = target.starts_with("/etc/") || target.find("conf") != target.npos;
+  if (is_missing_file || (!exists && (!is_writable || is_for_settings))) {
     notes.add(
         "There is no {} to mount, so nodes get an empty directory, as with Docker. If a script "
         "creates it, run that first.",
@@ -79,7 +70,7 @@ void read_bind(Service& service, const std::string& source, const std::string& t
   if (starts_empty) {
     service.volumes[target] = kStartsEmpty;
   } else if (!is_writable) {
-    mount_read_only(service, target, path, notes);
+    service.mounts[target] = path;
   } else {
     service.volumes[target] = path;
     if (is_directory) {
@@ -90,7 +81,7 @@ void read_bind(Service& service, const std::string& source, const std::string& t
     }
   }
   if (is_directory || (!exists && !is_missing_file))
-    uses["the directory " + path].push_back({&service, target, is_writable, starts_empty});
+    uses[path].push_back({&service, target, is_writable, starts_empty});
 }
 
 void add_tmpfs(Service& service, const std::string& target, Notes& notes) {
@@ -153,7 +144,7 @@ Outcome read_provided_files(const ComposeProject& project, const std::string& ki
     const std::string what = (is_secret ? "the secret " : "the config ") + name;
     if (definition.contains("file")) {
       const std::string path = scenario_path(text_field(definition, "file"));
-      mount_read_only(service, target, path, notes);
+      service.mounts[target] = path;
       std::error_code ignored;
       if (!std::filesystem::exists(path, ignored))
         notes.add("Create {} before a run: a config or secret is read from there.", path);

@@ -23,7 +23,12 @@ Words followed_by(Words words, const Words& more) {
 // Compose quotes the values that it rejects, and the lines of a dotenv file that it cannot read.
 std::string compose_complaint(const std::string& errors, os::Variables hidden) {
   std::string out;
+  std::set<std::string> unset;
   for (const std::string& line : split_at(errors, "\n")) {
+    if (const std::size_t end = line.find(" variable is not set"); end != line.npos) {
+      const std::size_t begin = line.rfind(' ', end - 1) + 1;
+      unset.emplace(trimmed(std::string_view(line).substr(begin, end - begin), "\\\""));
+    }
     const bool is_warning = line.find("level=warning") != line.npos || line.starts_with("WARN");
     if (!is_warning && !trimmed(line).empty()) append_item(out, trimmed(line), " ");
   }
@@ -43,7 +48,7 @@ std::string compose_complaint(const std::string& errors, os::Variables hidden) {
       at += is_whole ? shown.size() : 1;
     }
   }
-  return out;
+  return unset.empty() ? out : out + " (not set in `.env` or the shell: " + join(unset) + ')';
 }
 
 }  // namespace

@@ -59,9 +59,9 @@ tl::expected<std::vector<MarkedVariable>, std::string> markers_for(const os::Var
   for (const auto& [name, value] : dotenv) {
     // The shell's variables win over the file's, and Compose's own configure it.
     const char* inherited = std::getenv(name.c_str());
-    if ((inherited != nullptr && inherited != value) || name.starts_with("COMPOSE_") ||
-        name == "PATH" || value.empty())
-      continue;
+    const bool is_setting =
+        name == "PATH" || (name.starts_with("COMPOSE_") && name != "COMPOSE_PROJECT_NAME");
+    if ((inherited != nullptr && inherited != value) || is_setting || value.empty()) continue;
     do {
       if (++number > UINT16_MAX)
         return tl::unexpected<std::string>("`.env` has too many variables to trace");
@@ -220,9 +220,12 @@ Outcome separate_env_files(const Json& resolved, const os::Variables& dotenv,
     if (files.empty()) continue;
     TextMap values;
     for (const std::string& file : files) {
-      const auto variables = os::read_dotenv(file, dotenv);
+      const os::Variables earlier(values.begin(), values.end());
+      os::Variables outer = earlier;
+      outer.insert(outer.end(), dotenv.begin(), dotenv.end());
+      const auto variables = os::read_dotenv(file, outer);
       if (!variables) return tl::unexpected(variables.error());
-      if (variables != os::read_dotenv(file)) project.dotenv_readers.insert(service.key());
+      if (variables != os::read_dotenv(file, earlier)) project.dotenv_readers.insert(service.key());
       for (const auto& [name, value] : *variables) values[name] = value;
     }
     Json& own = service.value()["environment"];
@@ -238,8 +241,7 @@ Outcome separate_env_files(const Json& resolved, const os::Variables& dotenv,
         return tl::unexpected("service " + service.key() + ": a run would read another value of " +
                               name + " from " + join_words(files) +
                               " than Compose does. A value may refer only to `.env` and to earlier "
-                              "lines of its file, "
-                              "and `format: raw` is not supported");
+                              "lines and files, and `format: raw` is not supported");
       }
     }
   }

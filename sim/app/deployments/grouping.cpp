@@ -112,7 +112,6 @@ std::string side_command_of(const Service& service) {
   return word == "agent" ? "" : word;  // Consul's servers and clients have that subcommand.
 }
 
-// Words that the store's name has too, such as a project's prefix, count against all roles alike.
 bool has_word_of(const Service& service, WordList list) {
   return !listed_part(service.name + ' ' + base_name(service.origin), list).empty();
 }
@@ -329,12 +328,22 @@ tl::expected<std::vector<Role>, std::string> group_into_roles(std::vector<Servic
     if (role.name.empty()) role.name = name_for(role, *roles);
     described.push_back('`' + role.name + "` (" + join(role.services, ", ", &Service::name) + ')');
   }
-  if (!guessed.empty() && services.size() > 1) {
-    const Words others(described.begin() + 1, described.end());
-    notes.add("The store that clients use is " + std::string(given.empty() ? "taken to be " : "") +
-              described.front() +
-              (others.empty() ? "" : "; beside it, unchecked: " + join_words(others)) + ". " +
-              advice);
+  if (guessed.empty() || services.size() == 1) return roles;
+  const Words others(described.begin() + 1, described.end());
+  if (others.empty()) {
+    notes.add(join_words(names_of(services)) + " are taken to be replicas of one store. " + advice);
+    return roles;
+  }
+  notes.add("The store that clients use is " + std::string(given.empty() ? "taken to be " : "") +
+            described.front() + ". Beside it, without clients or checks: " + join_words(others) +
+            ". " + advice);
+  const auto has_port = [](const Role& role) {
+    return std::ranges::any_of(role.services, [](auto* each) { return !each->ports.empty(); });
+  };
+  for (const Role& role : *roles) {
+    if (!given.empty() || has_port(roles->front()) || !has_port(role)) continue;
+    notes.add("Clients go straight to the store, although ports are open only on {}.",
+              '`' + role.name + '`');
   }
   return roles;
 }

@@ -72,7 +72,7 @@ std::string scenario_text(std::string_view literal, bool keeps_placeholders) {
   return out;
 }
 
-std::string command_text(const Words& words) {
+std::string quoted_words(const Words& words) {
   return join(words, " ", quoted_word);
 }
 

@@ -22,7 +22,7 @@ inline constexpr const char* kStartsFromImage = "image";
 
 // One node of a service.
 struct Instance {
-  std::string title{};
+  std::string title{};  // numbered if the service has replicas; empty for --node
   std::string hostname{};
   Words aliases{};
   std::string address{};
@@ -79,7 +79,7 @@ class Notes {
 [[nodiscard]] std::string scenario_text(std::string_view literal, bool keeps_placeholders = false);
 
 // The text that `split_words` splits into these words.
-[[nodiscard]] std::string command_text(const Words& words);
+[[nodiscard]] std::string quoted_words(const Words& words);
 
 // `./conf`, `../conf`, or an absolute path if only the root contains both it and the current
 // directory.

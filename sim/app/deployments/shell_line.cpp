@@ -16,7 +16,7 @@ namespace {
 
 using Tokens = std::span<const ShellToken>;
 
-bool is_assignment(std::string_view word) {
+bool assigns_variable(std::string_view word) {
   const std::size_t size = variable_name_size(word);
   return size != 0 && word.substr(size).starts_with('=');
 }
@@ -28,7 +28,7 @@ bool has_wrapper(Tokens words) {
 }
 
 Tokens without_prefixes(Tokens words) {
-  while (!words.empty() && (is_assignment(words[0].text) || has_wrapper(words)))
+  while (!words.empty() && (assigns_variable(words[0].text) || has_wrapper(words)))
     words = words.subspan(1);
   return words;
 }
@@ -186,7 +186,7 @@ class LineReader {
     return std::ranges::all_of(words.subspan(exports ? 1 : 0), [&](const ShellToken& word) {
       const std::string name(word.text.substr(0, word.text.find('=')));
       const bool is_exported = exports || exported_.contains(name);
-      return is_assignment(word.text) && assign(word.text, is_exported ? exported_ : local_);
+      return assigns_variable(word.text) && assign(word.text, is_exported ? exported_ : local_);
     });
   }
 
@@ -210,7 +210,7 @@ class LineReader {
     }
     for (const ShellToken& word : all.first(all.size() - words.size())) {
       if (word.is("sudo")) notes_.add("`sudo` is dropped from the command of {}.", context_.title);
-      if (is_assignment(word.text) && !assign(word.text, exported_)) return false;
+      if (assigns_variable(word.text) && !assign(word.text, exported_)) return false;
     }
     return !words_.empty();
   }
@@ -356,7 +356,9 @@ tl::expected<Service, std::string> read_shell_line(std::string_view line,
                                                    const ShellContext& context, Notes& notes) {
   if (line.find('\0') != line.npos)
     return tl::unexpected<std::string>("it has a NUL byte; expected UTF-8 text");
-  const std::string text = replaced_all(std::string(line), "\r\n", "\n");
+  // Text that is copied from a page often has a space after the backslash that continues a line.
+  const std::string text =
+      replaced_all(replaced_all(std::string(line), "\r\n", "\n"), " \\ \n", " \\\n");
   auto tokens = shell_tokens(text, context.keeps_placeholders);
   if (!tokens) return tl::unexpected(tokens.error());
   if (drop_detaching(*tokens)) {

@@ -54,12 +54,8 @@ tl::expected<std::vector<ProcessLine>, std::string> process_lines(const std::str
   return out;
 }
 
-}  // namespace
-}  // namespace deployments
-
-tl::expected<ImportedCluster, std::string> import_commands(
+tl::expected<ImportedCluster, std::string> cluster_of_commands(
     const std::vector<std::string>& commands) {
-  using namespace deployments;
   if (commands.empty()) return tl::unexpected<std::string>("--node is needed once for each node");
   Notes notes;
   std::vector<Service> services;
@@ -76,8 +72,7 @@ tl::expected<ImportedCluster, std::string> import_commands(
   return cluster_of({all}, notes);
 }
 
-tl::expected<ImportedCluster, std::string> import_procfile(const std::string& path) {
-  using namespace deployments;
+tl::expected<ImportedCluster, std::string> cluster_of_procfile(const std::string& path) {
   const auto lines = process_lines(path);
   if (!lines) return tl::unexpected(lines.error());
   const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
@@ -122,6 +117,18 @@ tl::expected<ImportedCluster, std::string> import_procfile(const std::string& pa
       group_into_roles(services, {}, "If that is wrong, change the roles in the scenario.", notes);
   if (!roles) return tl::unexpected(path + ": " + roles.error());
   return cluster_of(*roles, notes);
+}
+
+}  // namespace
+}  // namespace deployments
+
+tl::expected<ImportedCluster, std::string> import_commands(
+    const std::vector<std::string>& commands) {
+  return deployments::cluster_of_commands(commands);
+}
+
+tl::expected<ImportedCluster, std::string> import_procfile(const std::string& path) {
+  return deployments::cluster_of_procfile(path);
 }
 
 }  // namespace rejoin::app

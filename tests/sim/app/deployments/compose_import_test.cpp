@@ -102,9 +102,13 @@ TEST_CASE("a value that cannot be referred to is rejected by its name alone" *
   project.write("vars", "A=hidden$FROM_SHELL\n");
   project.write("broken", "A=\"hidden2\n");
   const std::pair<const char*, const char*> cases[] = {
-      {"command: kv $TWO", "TWO"},      {"command: kv $MIXED", "MIXED"},
-      {"ports: [$PW]", "${PW}"},        {"tty: $TTY, command: kv $TTY", "TTY"},
-      {"env_file: vars", "value of A"}, {"env_file: broken", "broken"}};
+      {"command: kv $TWO", "TWO"},
+      {"command: kv $MIXED", "MIXED"},
+      {"ports: [$PW]", "${PW}"},
+      {"tty: $TTY, command: kv $TTY", "TTY"},
+      {"env_file: vars", "value of A"},
+      {"env_file: broken", "broken"},
+      {"ports: [\"${NOT_SET}:\"]", "shell: NOT_SET)"}};
   for (const auto& [keys, name] : cases) {
     const Imported imported =
         imported_from(project, std::string("services: {kv: {image: kv, ") + keys + "}}");

@@ -52,7 +52,7 @@ TEST_CASE("dependencies name every replica, and an awaited service runs once") {
       "`keys`: {`image`: `tool`}, `ui`: {`image`: `ui`, `network_mode`: `host`,"
       "`depends_on`: {`kv`: {`condition`: `service_healthy`}}}";
   const Imported imported = converted(services);
-  CHECK(roles_of(imported) == "kv: kv-1 kv-2; ui: ui; keys once: keys");
+  CHECK(roles_of(imported) == "kv: kv kv; ui: ui; keys once: keys");
   CHECK(at(imported, "roles.kv.start-after") == "{node-4: completed}");
   CHECK(at(imported, "roles.kv.per-node.node-2") == "{hostname: kv-2, aliases: [kv, p-kv-2]}");
   CHECK(at(imported, "roles.ui") ==
@@ -130,6 +130,18 @@ TEST_CASE("a shared volume is rejected unless each service keeps to its own part
   CHECK(rejects(sharing("/d", "/d/a"), "a and b share the volume v"));
   CHECK(notes(sharing("/d", "/d/b"), "its own copy of the volume v"));
   CHECK(notes(sharing("/var/log", "x"), "its own copy"));
+}
+
+TEST_CASE(
+    "a static address that rejoin gives to another node is noted, or rejected if it is used") {
+  const auto with = [](const std::string& peer) {
+    return converted(
+        "`a`: {`image`: `kv`, `networks`: {`n`: {`ipv4_address`: `10.0.0.2`}}},"
+        "`b`: {`image`: `kv`, `command`: [`--join=" +
+        peer + ":1`]}");
+  };
+  CHECK(notes(with("a"), "`ipv4_address` of a is not honoured"));
+  CHECK(rejects(with("10.0.0.2"), "rejoin gives to b"));
 }
 
 TEST_CASE("the Docker socket is rejected in the store, and noted beside it") {
