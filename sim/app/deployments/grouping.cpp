@@ -24,7 +24,7 @@ constexpr WordList kSideWords =
     " sentinel proxy haproxy nginx envoy traefik lb balancer router gateway mongos pgbouncer "
     "pgpool arbiter witness ui gui web webui frontend admin dashboard console manager commander "
     "insight exporter monitor metrics prometheus grafana jaeger kibana logstash client cli app api "
-    "worker agent producer consumer test tests tester bench benchmark backup registry ";
+    "worker agent producer consumer test tests tester bench benchmark backup registry connect ";
 // Services that coordinate another store, if there is one.
 constexpr WordList kCoordinatorWords =
     " zookeeper zoo zk keeper etcd consul coordinator controller config configsvr cfg meta "
@@ -113,7 +113,10 @@ std::string side_command_of(const Service& service) {
 }
 
 bool has_word_of(const Service& service, WordList list) {
-  return !listed_part(service.name + ' ' + base_name(service.origin), list).empty();
+  // An image that is named after the service may add the names of its plugins.
+  const std::string image = base_name(service.origin);
+  const bool is_namesake = is_any_of(stem_of(service.name), name_parts(image));
+  return !listed_part(service.name + ' ' + (is_namesake ? "" : image), list).empty();
 }
 
 bool is_side_service(const Service& service) {
@@ -149,14 +152,17 @@ bool are_replicas(const Service& a, const Service& b) {
   if (a.is_one_shot || b.is_one_shot || !has_same_origin(a, b)) return false;
   const std::string first = stem_of(a.name);
   const std::string second = stem_of(b.name);
-  if (first == second && side_command_of(a) == side_command_of(b)) return true;
+  const std::string side = side_command_of(a);
+  if (side == side_command_of(b) && (first == second || side == "sentinel")) return true;
   if (is_side_service(a) || is_side_service(b)) return first == second && is_configured_alike(a, b);
-  if (listed_part(a.name, kCoordinatorWords) != listed_part(b.name, kCoordinatorWords))
-    return false;
-  // `redis` and `replica-1`, where one may leave its command to the image.
+  if (has_word_of(a, kCoordinatorWords) != has_word_of(b, kCoordinatorWords)) return false;
+  const auto hides_command = [](const Service& each) {
+    return each.command().empty() || is_shell(each.command().front());
+  };
   const bool may_run_alike =
-      subcommand_of(a) == subcommand_of(b) || a.command().empty() || b.command().empty();
-  if ((first.empty() || second.empty()) && may_run_alike) return true;
+      subcommand_of(a) == subcommand_of(b) || hides_command(a) || hides_command(b);
+  // `redis` and `replica-1`. Without an image, the origin is the program, and names say less.
+  if ((first.empty() || second.empty() || a.image.empty()) && may_run_alike) return true;
   // `east` and `west`, but not `orders-1` and `users-1`, which are numbered separately.
   const auto is_single = [](const Service& each) {
     return each.instances.size() == 1 && std::ranges::none_of(each.name, is_digit);

@@ -93,6 +93,8 @@ TEST_CASE("a Procfile's programs and subcommands become roles") {
                 "kv3: bin/kv grpc-proxy start\nsetup: ./fill\n");
   CHECK(roles_of(import_procfile("Procfile")) ==
         "kv: kv1 kv2; web: web; proxy: kv3; setup once: setup");
+  project.write("Procfile", "seed: ./kv\nother1: sleep 1; ./kv -join\nlast1: ./kv -join\n");
+  CHECK(roles_of(import_procfile("Procfile")) == "seed other1 last1");
 }
 
 TEST_CASE("an error in a Procfile has its line") {
