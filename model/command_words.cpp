@@ -106,9 +106,14 @@ Filled formatted_list(std::string_view whole, const PlaceholderScope& scope, boo
   return each ? out : each;
 }
 
+const std::string& text_of_setting(const std::string& name, const PlaceholderScope& scope) {
+  const auto& own = scope.system.deployment.variant_of(scope.self).settings;
+  return (own.contains(name) ? own : scope.system.settings).at(name);
+}
+
 Filled setting_named(const std::string& name, PlaceholderScope scope) {
   constexpr int kDepthMax = 8;
-  const std::string& value = scope.system.settings.at(name);
+  const std::string& value = text_of_setting(name, scope);
   if (++scope.depth > kDepthMax)
     return tl::unexpected('{' + name + "} contains itself, or is nested too deeply");
   return scope.is_strict ? fill_in(value, scope, true) : value;
@@ -117,6 +122,11 @@ Filled setting_named(const std::string& name, PlaceholderScope scope) {
 Filled value_of(std::string_view whole, const PlaceholderScope& scope) {
   const std::string name(whole.substr(0, whole.find(':')));
   const std::string port(whole.substr(std::min(whole.size(), name.size() + 1)));
+  if (name == "env" && is_assignment(port + '=')) {
+    if (!scope.system.deployment.dotenv.empty()) return '{' + std::string(whole) + '}';
+    return tl::unexpected('{' + std::string(whole) +
+                          "} has no value: name the file that defines it, as in `dotenv: .env`");
+  }
   if (!std::ranges::all_of(port, is_digit)) {
     return tl::unexpected("{" + std::string(whole) + "} needs a port as a number");
   }
@@ -125,22 +135,27 @@ Filled value_of(std::string_view whole, const PlaceholderScope& scope) {
         (port.size() == 5 && port > "65535")) {
       return tl::unexpected('{' + std::string(whole) + "} is not a host with a port up to 65535");
     }
-    if (name == "node" || name == "address") return *value_of(name, scope) + ':' + port;
   }
+  const auto port_on = [&](NodeId node) {
+    const auto number = parse_number<std::uint16_t>(port);
+    if (!number) return port.empty() ? "" : ':' + port;
+    return ':' + std::to_string(scope.system.deployment.port_on(node, *number));
+  };
+  if (scope.is_strict && !port.empty() && (name == "node" || name == "address"))
+    return *value_of(name, scope) + port_on(scope.self);
   if (name == "node") return to_name(scope.self);
   if (name == "number") return std::to_string(scope.self.value & 0xffffU);
   if (name == "address") return ip_address_of(scope.self);
   if (name == "data") return "/data";
   if (const auto nodes = list_named(name, scope)) {
-    return join(*nodes, ",", [&](NodeId node) {
-      return ip_address_of(node) + (port.empty() ? "" : ':' + port);
-    });
+    return join(*nodes, ",", [&](NodeId node) { return ip_address_of(node) + port_on(node); });
   }
   const auto setting = scope.system.settings.find(std::string(whole));
   if (setting != scope.system.settings.end()) return setting_named(setting->first, scope);
   const auto [role, first] = role_and_first(scope);
   if (whole == "role" && !role.empty()) return role;
   if (whole == "index") return std::to_string((scope.self.value - first.value + 1) & 0xffffU);
+  if (whole == "lbrace") return "{";
   return tl::unexpected(unknown(whole, scope));
 }
 
@@ -221,8 +236,8 @@ tl::expected<std::string, std::string> fill_in(std::string_view text, const Plac
     }
     Filled value = list != 0 ? formatted_list(rest.substr(1, list - 2), within, is_file)
                              : value_of(whole, within);
-    const bool follows_dollar = text.substr(0, at).ends_with('$');
-    if (!value && is_file && follows_dollar) {
+    const bool follows_dollar = text.substr(0, at).ends_with('$') && whole != "lbrace";
+    if ((!value || whole.starts_with("env:")) && is_file && follows_dollar) {
       out += '{';
       continue;
     }
@@ -248,7 +263,8 @@ tl::expected<std::vector<std::string>, std::string> command_words(std::string_vi
     const auto setting = std::ranges::find_if(
         settings, [&word](const auto& each) { return word == '{' + each.first + '}'; });
     std::vector<std::string> parts = {word};
-    if (setting != settings.end()) parts = split_words(setting->second).value_or(parts);
+    if (setting != settings.end())
+      parts = split_words(placeholders::text_of_setting(setting->first, scope)).value_or(parts);
     for (const std::string& part : parts) {
       const auto filled = fill_in(part, within, within.is_strict && setting != settings.end());
       if (!filled && (within.is_strict || setting == settings.end()))
@@ -266,6 +282,33 @@ tl::expected<std::vector<std::string>, std::string> command_words(std::string_vi
     }
   }
   return out;
+}
+
+std::string quoted_words(const std::vector<std::string>& words) {
+  return join(words, " ", [](const std::string& word) {
+    if (!word.empty() && word.find_first_of(" \t\n'\"\\") == std::string::npos) return word;
+    if (word.find('\'') != std::string::npos && word.find('"') == std::string::npos)
+      return '"' + word + '"';
+    return '\'' + join(split_at(word, "'"), "'\\''") + '\'';
+  });
+}
+
+std::string command_text(std::vector<std::string> words) {
+  for (std::string& word : words) {
+    for (std::size_t at = 0; (at = word.find('{', at)) != std::string::npos; ++at) {
+      const std::size_t end = word.find_first_of(":}|", at);
+      if (end != std::string::npos && placeholders::is_name(word.substr(at + 1, end - at - 1)))
+        word.insert(at + 1, "lbrace}");
+    }
+  }
+  return quoted_words(words);
+}
+
+bool is_assignment(std::string_view word) {
+  const std::size_t equals = word.find('=');
+  return equals != 0 && equals != std::string_view::npos && !is_digit(word.front()) &&
+         std::ranges::all_of(word.substr(0, equals),
+                             [](char c) { return is_alnum(c) || c == '_'; });
 }
 
 std::string problem_of_words(std::string_view command, const SystemOptions& system) {

@@ -2,6 +2,7 @@
 //
 //   {node} node-2   {number} 2   {address} 10.0.0.2   {data} /data   {NAME} a setting
 //   {role} db       {index} the node's number within its role, from 1
+//   {lbrace} {      {env:NAME} stays as it is, until a process gets the value
 //
 // Lists are {peers} (the node's role, or all nodes), {others} (without the node) and {ROLE}:
 //
@@ -46,6 +47,13 @@ struct PlaceholderScope {
 // separated by spaces. In an operator's command, so is a plain list that follows no option.
 [[nodiscard]] tl::expected<std::vector<std::string>, std::string> command_words(
     std::string_view command, const PlaceholderScope& scope, bool is_of_operator = false);
+
+// The text that split_words splits into these words.
+[[nodiscard]] std::string quoted_words(const std::vector<std::string>& words);
+// The text for which command_words returns just these words.
+[[nodiscard]] std::string command_text(std::vector<std::string> words);
+// Whether the word has the form NAME=value.
+[[nodiscard]] bool is_assignment(std::string_view word);
 
 // Why some node of the system could not run the command, as a sentence. Empty: all can.
 [[nodiscard]] std::string problem_of_words(std::string_view command, const SystemOptions& system);

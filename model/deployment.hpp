@@ -2,11 +2,14 @@
 // All commands and files may have placeholders (command_words.hpp).
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/ids.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -34,14 +37,67 @@ struct LeaderProbe {
   friend bool operator==(const LeaderProbe&, const LeaderProbe&) = default;
 };
 
+// What a node awaits of another before its first start.
+struct StartCondition {
+  enum class Kind : std::uint8_t { started, healthy, completed };
+  Kind kind = Kind::started;
+  Duration delay{};  // after that
+  friend bool operator==(const StartCondition&, const StartCondition&) = default;
+};
+
+// The exits after which a process is started again.
+enum class RestartPolicy : std::uint8_t { never, on_failure, always };
+
+// What a volume starts with, unless that is a file or a directory of the host.
+inline constexpr std::string_view kEmptyVolume = "empty";
+inline constexpr std::string_view kImageVolume = "image";
+
+// The part of a deployment in which the nodes of one role may differ. Paths of the host are
+// relative to the system's `folder`.
+struct Container {
+  std::string image{};
+  std::string arguments{};
+  std::string workdir{};
+  std::vector<std::string> env_files{};
+  std::string hostname{};
+  std::vector<std::string> aliases{};
+  std::map<std::string, ConfigFile> files{};     // by their path on the node
+  std::map<std::string, std::string> mounts{};   // read-only paths of the host, likewise
+  std::map<std::string, std::string> volumes{};  // what each starts with, likewise
+  std::map<NodeId, StartCondition> start_after{};
+  std::string healthy{};  // a command
+  std::optional<RestartPolicy> restart{};
+  friend bool operator==(const Container&, const Container&) = default;
+};
+
+// How one node differs from its role. Empty members make no difference.
+struct NodeVariant {
+  Container container{};
+  std::string command{};
+  std::string environment{};
+  std::map<std::string, std::string> settings{};
+  std::string address{};                           // IPv4, besides its usual one
+  std::map<std::uint16_t, std::uint16_t> ports{};  // its own, by those that requests name
+  friend bool operator==(const NodeVariant&, const NodeVariant&) = default;
+};
+
 struct Deployment {
+  Container container{};
   std::map<std::string, std::string> processes{};  // commands, by name
-  std::map<std::string, ConfigFile> files{};       // by their path on the node
-  std::map<std::string, std::string> mounts{};     // host directories, by their path on the node
   std::vector<std::string> first_start{};          // commands, once for each empty disk
   LeaderProbe leader{};
-  std::string driver{};  // the command of each client's machine
+  std::string driver{};      // the command of each client's machine
+  std::string dotenv{};      // the file with the values of {env:NAME}
+  bool is_one_shot = false;  // its program runs to its end once, before the timeline
+  std::map<NodeId, NodeVariant> per_node{};  // of every node of the role, or empty
   friend bool operator==(const Deployment&, const Deployment&) = default;
+
+  // Empty if the nodes do not differ.
+  [[nodiscard]] const NodeVariant& variant_of(NodeId node) const;
+  // That of the role, with the node's own. Maps and lists are merged, and texts are replaced.
+  [[nodiscard]] Container container_of(NodeId node) const;
+  // The port on which the node serves the requests for `port`.
+  [[nodiscard]] std::uint16_t port_on(NodeId node, std::uint16_t port) const;
 };
 
 }  // namespace rejoin

@@ -126,6 +126,8 @@ inline constexpr DiagnosisKind kDiagnosisKinds[] = {
      "A child process aborted on a failed disk, or has crashed under `allow-crashes`."},
     {"process-ended", Effect::none,
      "A process that was asked to stop did so late, or with status 1."},
+    {"process-restarted", Effect::none,
+     "A process exited, and was started again as its `restart` policy says."},
     {"orphans-killed", Effect::none, "Children outlived a process that was asked to stop."},
     {"first-start-hangs", Effect::none,
      "`first-start` is slow. If it never ends, the node stays out of service."},

@@ -50,10 +50,27 @@ std::vector<NodeId> nodes_that(const ClusterOptions& cluster, bool Role::*flag) 
   return out;
 }
 
+std::vector<NodeId> lasting_nodes(const ClusterOptions& cluster) {
+  std::vector<NodeId> out;
+  for (NodeId node(1); node.value <= cluster.nodes; node = node.next()) {
+    if (!system_on(cluster, node).deployment.is_one_shot) out.push_back(node);
+  }
+  return out;
+}
+
 bool is_initial_member(const ClusterOptions& cluster, NodeId node) {
   const Role* const role = role_of(cluster, node);
   if (role == nullptr) return cluster.founders == 0 || node.value <= cluster.founders;
   return std::ranges::count(role->system.roles.at(role->name), node) != 0;
+}
+
+std::string main_program(const SystemOptions& system) {
+  std::string out = system.params.get<std::string>("command");
+  if (out == "none") out = system.deployment.container.image;
+  for (const auto& [node, variant] : system.deployment.per_node) {
+    if (out.empty()) out = variant.command.empty() ? variant.container.image : variant.command;
+  }
+  return out;
 }
 
 bool has_leader_probe(const ClusterOptions& cluster) {

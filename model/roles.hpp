@@ -21,9 +21,14 @@ namespace rejoin {
                                                 std::string_view role);
 // The nodes whose role has that flag; without roles, all nodes.
 [[nodiscard]] std::vector<NodeId> nodes_that(const ClusterOptions& cluster, bool Role::*flag);
+// All but those of one-shot roles, which faults leave alone.
+[[nodiscard]] std::vector<NodeId> lasting_nodes(const ClusterOptions& cluster);
 // Whether the node starts with the run.
 [[nodiscard]] bool is_initial_member(const ClusterOptions& cluster, NodeId node);
 
+// `program`, or else the first command or image that it has instead. Empty if there are only
+// `processes`.
+[[nodiscard]] std::string main_program(const SystemOptions& system);
 // Whether its programs say which node leads.
 [[nodiscard]] bool has_leader_probe(const ClusterOptions& cluster);
 // Whether `followers` has its nodes: it holds data, and has a `leader` probe if any such role has.

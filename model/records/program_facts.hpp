@@ -113,7 +113,10 @@ namespace fact {
 struct Logged {
   std::string text;
   logged::Meaning meaning{};
+  std::string unmasked{};  // if `text` hides a secret: what was printed. It is never shown.
 
+  // For patterns.
+  [[nodiscard]] const std::string& printed() const { return unmasked.empty() ? text : unmasked; }
   template <class T>
   [[nodiscard]] bool is() const {
     return std::holds_alternative<T>(meaning);

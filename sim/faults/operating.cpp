@@ -121,7 +121,7 @@ std::optional<ValueProblem> operating_problem(const Params& params, const Schedu
       const std::string missing = spec->problem(upgraded);
       if (!missing.empty() && spec->problem(*system).empty()) return ValueProblem(missing, command);
     }
-    if (system->params.get<std::string>("command") != "none") processes.emplace(kMainProcess);
+    if (!main_program(*system).empty()) processes.emplace(kMainProcess);
     for (const auto& [name, text] : system->deployment.processes) processes.insert(name);
     if (params.has("program") && !process.empty() && !processes.contains(process)) break;
   }

@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "model/ids.hpp"
+
 namespace rejoin::sim {
 
 // One life of a program, as its end found it.
@@ -25,9 +27,18 @@ struct ProgramLife {
     std::string program{};  // path
     std::size_t threads = 0;
   };
-  std::string node{};
+  // Of a connection or a datagram.
+  struct Destination {
+    std::string address{};   // with its port, or a name that does not resolve
+    std::uint16_t port = 0;  // 0 for a name
+    NodeId node{};           // that has the address
+    bool is_loopback = false;
+    bool was_reached = false;  // at least once
+  };
+  NodeId node{};
   std::vector<Port> ports{};         // ascending
   std::vector<std::string> files{};  // that its node has written, in earlier lives, too
+  std::vector<Destination> destinations{};
   std::vector<Process> processes{};  // in the order in which they began; those that ended, too
 };
 

@@ -5,8 +5,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 namespace rejoin::sim {
 
@@ -20,13 +22,15 @@ struct Errand {
   std::string pattern{};    // for its output; the machine fills in the placeholders
   bool has_exited = false;  // The command ended by itself, with an exit status.
   std::string hint{};       // what the output shows of the simulator's settings
+  std::function<std::string(std::string_view)> mask{};  // The machine sets it, to hide secrets.
 
   // The end of the output, for messages.
   [[nodiscard]] std::string last_lines() const {
     constexpr std::size_t kBytesMax = 4'000;
-    const std::size_t start =
+    const std::size_t begin =
         output.size() <= kBytesMax ? 0 : output.find('\n', output.size() - kBytesMax) + 1;
-    return output.substr(start) + (hint.empty() ? "" : "\nrejoin: " + hint);
+    const std::string end = mask ? mask(output.substr(begin)) : output.substr(begin);
+    return end + (hint.empty() ? "" : "\nrejoin: " + hint);
   }
 };
 
@@ -34,8 +38,11 @@ class Operable {
  public:
   enum class Stage : std::uint8_t { starting, listening, ready, stopping, stopped };
   [[nodiscard]] virtual Stage stage() const = 0;
-  // Why `first-start` has not succeeded in time, with its output. Empty: it has, or still may.
+  // Why the node has not come up in time, with its name and its output. Empty: it has, or still
+  // may.
   [[nodiscard]] virtual std::string setup_problem() const = 0;
+  // Whether the `restart` policy has restarted a process that has yet to show that it stays up.
+  [[nodiscard]] virtual bool is_restarting() const { return false; }
   // The last outcome of the `leader` probe, such as `failed with the output: ...`. Empty: none.
   [[nodiscard]] virtual std::string last_probe() const = 0;
 

@@ -48,7 +48,11 @@ void CodeWitness::note_file(const std::string& path, int descriptor) {
 }
 
 void CodeWitness::note_text(const std::string& name, const std::string& text) {
-  if (innermost_ != nullptr) innermost_->hashes_[name] = short_hash_of(text);
+  if (innermost_ != nullptr) note_hash(name, short_hash_of(text));
+}
+
+void CodeWitness::note_hash(const std::string& name, const std::string& hash) {
+  if (innermost_ != nullptr) innermost_->hashes_[name] = hash;
 }
 
 }  // namespace rejoin::os

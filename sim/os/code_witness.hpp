@@ -27,6 +27,8 @@ class CodeWitness {
   static void note_file(const std::string& path, int descriptor);
   // For what is not a file, but decides which code runs.
   static void note_text(const std::string& name, const std::string& text);
+  // For what has a hash of its own.
+  static void note_hash(const std::string& name, const std::string& hash);
 
  private:
   static inline constinit thread_local CodeWitness* innermost_ = nullptr;

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -128,6 +129,17 @@ void Subprocess::signal(int number) const {
 
 void Subprocess::kill_group() const {
   if (owner_ == ::getpid()) ::kill(-id_, SIGKILL);
+}
+
+double processor_seconds() {
+  double sum = 0;
+  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
+    ::rusage used{};
+    ::getrusage(who, &used);
+    sum += static_cast<double>(used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
+           static_cast<double>(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
+  }
+  return sum;
 }
 
 }  // namespace rejoin::os

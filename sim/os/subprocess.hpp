@@ -78,4 +78,7 @@ class Subprocess {
   std::error_code start_error_;
 };
 
+// The processor time of this process, and of its children that have ended.
+[[nodiscard]] double processor_seconds();
+
 }  // namespace rejoin::os

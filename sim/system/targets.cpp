@@ -13,9 +13,7 @@ namespace rejoin::sim {
 namespace {
 
 std::vector<NodeId> all_nodes(const Moment& moment) {
-  std::vector<NodeId> out;
-  for (std::uint32_t n = 1; n <= moment.schedule.cluster.nodes; ++n) out.emplace_back(n);
-  return out;
+  return lasting_nodes(moment.schedule.cluster);
 }
 
 // Without those that have yet to `join`.
@@ -337,7 +335,7 @@ void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInje
   };
   const auto single_out = [&](const std::vector<Address>& hosts) {
     const std::vector<NodeId> nodes = nodes_among(hosts);
-    if (nodes.size() == moment.schedule.cluster.nodes) return;
+    if (nodes.size() == all_nodes(moment).size()) return;
     out.singled_out.insert(out.singled_out.end(), nodes.begin(), nodes.end());
   };
   for (const auto& [param, hosts] : targets.hosts) single_out(hosts);

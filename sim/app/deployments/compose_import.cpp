@@ -187,7 +187,7 @@ tl::expected<ImportedCluster, std::string> import_compose(const ComposeOptions& 
   for (const std::string& file : options.files) {
     std::error_code ignored;
     if (!std::filesystem::is_regular_file(file, ignored))
-      return tl::unexpected("--compose: there is no file `" + file + '`');
+      return tl::unexpected("there is no file `" + file + '`');
   }
   if (const char* files = std::getenv("COMPOSE_ENV_FILES"); files != nullptr && *files != '\0') {
     return tl::unexpected<std::string>(

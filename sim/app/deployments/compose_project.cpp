@@ -65,7 +65,7 @@ void read_ports(const Json& definition, Service& out) {
     if (text_field(port, "protocol") != "udp") ports.push_back(text_field(port, "target"));
   }
   for (const Json& port : field(definition, "expose"))
-    ports.push_back(port.is_string() ? replaced_all(port, "/tcp", "") : port.dump());
+    ports.push_back(port.is_string() ? reports::replaced(port, "/tcp", "") : port.dump());
   for (const std::string& text : ports) {
     const auto port = parse_number<std::uint16_t>(text);
     if (port && std::ranges::count(out.ports, *port) == 0) out.ports.push_back(*port);
@@ -92,6 +92,9 @@ Service read_service(const Json& model, const std::string& name, Notes& notes) {
   (is_cleared ? out.program : out.arguments) = words_field(field(definition, "command"));
   if (is_cleared && out.program.empty())
     notes.add("The empty `entrypoint` of {} is not honoured without a `command`.", name);
+  if (field(definition, "command").is_array() && out.command().empty() && !is_cleared)
+    notes.add("The empty `command` of {} is not honoured: the image's own arguments are used.",
+              name);
   out.workdir = text_field(definition, "working_dir");
   for (const auto& [variable, value] : field(definition, "environment").items()) {
     if (value.is_null()) {
@@ -118,18 +121,16 @@ void read_dependencies(const Json& model, std::vector<Service>& services, Notes&
     for (const auto& need : needs.items()) {
       const auto other = std::ranges::find(services, need.key(), &Service::name);
       if (other == services.end()) continue;  // It is left out, and a note says so.
+      if (field(need.value(), "required") == false)
+        notes.add("`required: false` is not honoured for {}: the dependency must start.",
+                  service.name);
       const std::string condition = text_field(need.value(), "condition");
       std::string& awaited = service.start_after[other->name] = "started";
       if (condition == "service_completed_successfully") {
         awaited = "completed";
         other->is_one_shot = true;
-      } else if (condition == "service_healthy" && !other->healthy.empty()) {
-        awaited = "healthy";
       } else if (condition == "service_healthy") {
-        notes.add(
-            "The file has no health check for {}, and that of an image is not run, so dependants "
-            "wait only for the start. Add `healthy` to wait longer.",
-            other->name);
+        awaited = "healthy";
       } else if (!condition.empty() && condition != "service_started") {
         notes.add("The condition `" + condition + "` of {} is unknown, and is taken as `started`.",
                   service.name);
@@ -330,7 +331,8 @@ Words env_files_of(const Json& service) {
 
 tl::expected<Json, std::string> parse_compose_output(const std::string& text) {
   Json model;
-  if (!find_deep_json(text)) model = Json::parse(replaced_all(text, "$$", "$"), nullptr, false);
+  if (!find_deep_json(text))
+    model = Json::parse(reports::replaced(text, "$$", "$"), nullptr, false);
   if (!model.is_object())
     return tl::unexpected<std::string>(
         "`config --format json` printed no JSON; it needs Compose 2 or newer");

@@ -116,6 +116,7 @@ void read_mount(const Json& model, const Json& mount, const std::string& owner, 
   } else {
     const bool copies = field(field(mount, "volume"), "nocopy") != true && subpath.empty();
     service.volumes[target] = copies ? kStartsFromImage : kStartsEmpty;
+    if (!is_writable) notes.add("The read-only volume at {} can be written.", target);
     if (field(volume, "external") == true || !driver.empty() ||
         volume.contains("driver") != (field(volume, "driver") == "local")) {
       notes.add(
@@ -145,6 +146,9 @@ Outcome read_provided_files(const ComposeProject& project, const std::string& ki
     if (definition.contains("file")) {
       const std::string path = scenario_path(text_field(definition, "file"));
       service.mounts[target] = path;
+      // That place makes it a secret, which reports do not show.
+      if (is_secret && !target.starts_with("/run/secrets/"))
+        service.mounts["/run/secrets/" + name] = path;
       std::error_code ignored;
       if (!std::filesystem::exists(path, ignored))
         notes.add("Create {} before a run: a config or secret is read from there.", path);

@@ -17,13 +17,6 @@ std::string_view placeholder_name(std::string_view rest) {
   return rest[end] == ':' || rest[end] == '}' || rest[end] == '|' ? rest.substr(0, end) : "";
 }
 
-std::string quoted_word(const std::string& word) {
-  if (!word.empty() && word.find_first_of(" \t\n'\"\\") == std::string::npos) return word;
-  if (word.find('\'') != std::string::npos && word.find('"') == std::string::npos)
-    return '"' + word + '"';
-  return '\'' + replaced_all(word, "'", "'\\''") + '\'';
-}
-
 }  // namespace
 
 Words Service::command() const {
@@ -72,10 +65,6 @@ std::string scenario_text(std::string_view literal, bool keeps_placeholders) {
   return out;
 }
 
-std::string quoted_words(const Words& words) {
-  return join(words, " ", quoted_word);
-}
-
 std::string scenario_path(const std::filesystem::path& path) {
   std::error_code ignored;
   const std::filesystem::path here = std::filesystem::current_path(ignored);
@@ -100,12 +89,6 @@ std::string without_tag(const std::string& image) {
 
 bool is_shell(std::string_view program) {
   return is_any_of(base_name(program), {"sh", "bash", "ash", "dash", "zsh"});
-}
-
-std::string replaced_all(std::string text, std::string_view from, std::string_view to) {
-  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size())
-    text.replace(at, from.size(), to);
-  return text;
 }
 
 }  // namespace rejoin::app::deployments

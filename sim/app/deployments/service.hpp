@@ -10,6 +10,9 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/command_words.hpp"
+#include "reports/terminal/errors.hpp"
+
 namespace rejoin::app::deployments {
 
 using Words = std::vector<std::string>;
@@ -78,9 +81,6 @@ class Notes {
 // Writes braces that would begin a placeholder as `{lbrace}`, and references as `{env:NAME}`.
 [[nodiscard]] std::string scenario_text(std::string_view literal, bool keeps_placeholders = false);
 
-// The text that `split_words` splits into these words.
-[[nodiscard]] std::string quoted_words(const Words& words);
-
 // `./conf`, `../conf`, or an absolute path if only the root contains both it and the current
 // directory.
 [[nodiscard]] std::string scenario_path(const std::filesystem::path& path);
@@ -88,7 +88,5 @@ class Notes {
 [[nodiscard]] std::string base_name(std::string_view path);
 [[nodiscard]] std::string without_tag(const std::string& image);
 [[nodiscard]] bool is_shell(std::string_view program);
-[[nodiscard]] std::string replaced_all(std::string text, std::string_view from,
-                                       std::string_view to);
 
 }  // namespace rejoin::app::deployments

@@ -138,7 +138,8 @@ class LineReader {
     for (const std::string& word : words_) {
       out.program.push_back(scenario_text(word, context_.keeps_placeholders));
       const bool is_escaped =
-          replaced_all(out.program.back(), "${lbrace}", "").find("{lbrace}") != std::string::npos;
+          reports::replaced(out.program.back(), "${lbrace}", "").find("{lbrace}") !=
+          std::string::npos;
       if (context_.keeps_placeholders && is_escaped && word.find("{lbrace}") == word.npos)
         notes_.add("The braces in {} are not a placeholder of rejoin, and stay.", '`' + word + '`');
     }
@@ -339,6 +340,31 @@ bool drop_detaching(std::vector<ShellToken>& tokens) {
   return hid_output;
 }
 
+// rejoin finds the program of a plain command, but a shell on a node has only the usual PATH, and
+// sees nothing of the host's /tmp.
+void show_to_shell(const Words& programs, Service& service) {
+  namespace fs = std::filesystem;
+  const Words usual = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
+                       "/usr/bin",        "/sbin",          "/bin"};
+  const char* const variable = std::getenv("PATH");
+  Words path = usual;
+  for (const std::string& program : programs) {
+    for (const std::string& directory : split_at(variable == nullptr ? "" : variable, ":")) {
+      const fs::path file = fs::path(directory) / program;
+      std::error_code ignored;
+      if (!file.is_absolute() || program.starts_with('.') || !fs::is_regular_file(file, ignored))
+        continue;
+      const fs::path bin = file.parent_path();
+      const fs::path tree = bin.parent_path() == "/tmp" ? bin : bin.parent_path();
+      if (tree.string().starts_with("/tmp/")) service.mounts[tree] = tree;
+      if (!program.starts_with('/') && !is_any_of(bin.string(), path))
+        path.insert(path.begin(), bin);
+      break;
+    }
+  }
+  if (path != usual) service.environment.emplace("PATH", scenario_text(join(path, ":")));
+}
+
 }  // namespace
 
 Words mentioned_variables(std::string_view text) {
@@ -358,7 +384,7 @@ tl::expected<Service, std::string> read_shell_line(std::string_view line,
     return tl::unexpected<std::string>("it has a NUL byte; expected UTF-8 text");
   // Text that is copied from a page often has a space after the backslash that continues a line.
   const std::string text =
-      replaced_all(replaced_all(std::string(line), "\r\n", "\n"), " \\ \n", " \\\n");
+      reports::replaced(reports::replaced(std::string(line), "\r\n", "\n"), " \\ \n", " \\\n");
   auto tokens = shell_tokens(text, context.keeps_placeholders);
   if (!tokens) return tl::unexpected(tokens.error());
   if (drop_detaching(*tokens)) {
@@ -366,10 +392,12 @@ tl::expected<Service, std::string> read_shell_line(std::string_view line,
               context.title);
   }
   std::string origin;
+  Words programs;
   for (const Tokens command : simple_commands(*tokens)) {
     const Tokens words = without_prefixes(command);
     if (const Outcome allowed = reject_build_tool(words); !allowed)
       return tl::unexpected(allowed.error());
+    if (!words.empty()) programs.emplace_back(words[0].text);
     const bool is_piped = command.data() != tokens->data() && (command.data() - 1)->is("|");
     if (!words.empty() && !is_piped && !is_any_of(words[0].text, {"cd", "export", "done", "fi"}))
       origin = origin_of(words);
@@ -385,7 +413,7 @@ tl::expected<Service, std::string> read_shell_line(std::string_view line,
   const bool is_direct = direct.read(*tokens);
   if (!is_direct) {
     const char* end = tokens->back().text.data() + tokens->back().text.size();
-    const std::string script = replaced_all({tokens->front().text.data(), end}, "\n$ ", "\n");
+    const std::string script = reports::replaced({tokens->front().text.data(), end}, "\n$ ", "\n");
     const bool is_bash = direct.needs_bash() || std::ranges::any_of(*tokens, [](const auto& token) {
                            return is_any_of(token.text, {"source", "[[", "&>", "&>>", "|&"});
                          });
@@ -393,6 +421,7 @@ tl::expected<Service, std::string> read_shell_line(std::string_view line,
   }
   auto service = (is_direct ? direct : shell).finish(notes);
   if (!service) return service;
+  if (!is_direct) show_to_shell(programs, *service);
   service->name = context.title;
   service->origin = origin;
   return service;

@@ -27,7 +27,7 @@ struct ProcessLine {
 tl::expected<std::vector<ProcessLine>, std::string> process_lines(const std::string& path) {
   std::error_code ignored;
   if (!std::filesystem::is_regular_file(path, ignored))
-    return tl::unexpected("--procfile: there is no file `" + path + '`');
+    return tl::unexpected("there is no file `" + path + '`');
   std::string text = os::read_or_empty(path);
   if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
   const Words lines = split_at(text, "\n");
@@ -113,6 +113,12 @@ tl::expected<ImportedCluster, std::string> cluster_of_procfile(const std::string
     port += kProcessPortStep;
   }
   guess_one_shots(services, {}, notes);
+  // A command that sets the cluster up would race with the servers.
+  for (Service& setup : services) {
+    for (const Service& server : services) {
+      if (setup.is_one_shot && !server.is_one_shot) setup.start_after[server.name] = kTerminalDelay;
+    }
+  }
   const auto roles =
       group_into_roles(services, {}, "If that is wrong, change the roles in the scenario.", notes);
   if (!roles) return tl::unexpected(path + ": " + roles.error());

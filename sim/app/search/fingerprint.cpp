@@ -49,8 +49,10 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
       words += ' ' + each.params.get<std::string>("command");
     }
     for (const auto& [name, command] : deployment.processes) words += ' ' + command;
-    for (const auto& [path, file] : deployment.files) words += " \"" + file.source + '"';
-    words += ' ' + system->sharding.leave.command;
+    for (const auto& [path, file] : deployment.container.files) words += " \"" + file.source + '"';
+    for (const auto& [node, variant] : deployment.per_node)
+      words += ' ' + variant.command + ' ' + variant.container.arguments;
+    words += ' ' + deployment.container.arguments + ' ' + system->sharding.leave.command;
     Params params = system->params;
     params.set("deployment", words);
     add_named_files(params, out);

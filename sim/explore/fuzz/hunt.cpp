@@ -1,29 +1,16 @@
 #include "sim/explore/fuzz/hunt.hpp"
 
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <cmath>
 
 #include "reports/statistics.hpp"
 #include "sim/explore/fuzz/campaign.hpp"
 #include "sim/explore/workers.hpp"
+#include "sim/os/subprocess.hpp"
 
 namespace rejoin::sim {
 
 namespace {
-
-// Of this process and of the workers that have ended: busy neighbours do not count.
-double hunt_processor_seconds() {
-  double sum = 0;
-  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
-    ::rusage used{};
-    ::getrusage(who, &used);
-    sum += static_cast<double>(used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
-           static_cast<double>(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
-  }
-  return sum;
-}
 
 constexpr double kDoubt = 0.01;
 
@@ -67,7 +54,7 @@ Hunted hunt(const Scenario& scenario, const MutantSpec& bug, const HuntOptions& 
           if (options.on_progress) options.on_progress(stretch + 1, ran);
           return !options.interrupted();
         });
-    const double began = hunt_processor_seconds();
+    const double began = os::processor_seconds();
     const CampaignEnd end = [&] {
       Workers workers({.count = options.jobs}, trial_work(scenario, options.run));
       return run_campaign({.first = first, .last = first + options.runs_max - 1}, workers, listener,
@@ -78,7 +65,7 @@ Hunted hunt(const Scenario& scenario, const MutantSpec& bug, const HuntOptions& 
     // What was cut off says nothing of how long it takes.
     if (end == CampaignEnd::enough && !found) break;
     out.seeds.push_back(found ? std::optional(ran) : std::nullopt);
-    out.seconds.push_back(hunt_processor_seconds() - began);
+    out.seconds.push_back(os::processor_seconds() - began);
     out.ran += ran;
     if (out.interrupted) break;
   }

@@ -84,8 +84,9 @@ bool apply(const Renumbering& numbers, Step& step) {
 std::optional<Schedule> without_nodes(const Schedule& schedule, std::size_t from,
                                       std::size_t count) {
   const std::uint32_t nodes = schedule.cluster.nodes;
-  // The commands of a role or a setup may rely on any node.
-  if (count >= nodes || !schedule.cluster.roles.empty() || !schedule.cluster.setup.empty())
+  // The commands of a role, a setup or a single node may rely on any node.
+  if (count >= nodes || !schedule.cluster.roles.empty() || !schedule.cluster.setup.empty() ||
+      !schedule.cluster.system.deployment.per_node.empty())
     return std::nullopt;
   // A server may tolerate the loss of data only on a minority, which must remain one.
   const auto loses_data = [](const Step& step) {

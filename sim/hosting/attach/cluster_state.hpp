@@ -17,6 +17,10 @@
 
 namespace rejoin::sim {
 
+namespace real {
+class Lan;
+}
+
 class ClusterState {
  public:
   ClusterState() = default;
@@ -53,6 +57,10 @@ struct ClusterSlot {
   Inspections inspections{};
   std::set<NodeId> leaving{};  // They were told to leave, and have not got a new disk since.
   std::function<bool(NodeId)> awaits_exit{};  // whether a step waits for the node to halt
+  std::function<bool()> is_disturbed{};       // whether a fault is in force, or a node is down
+  std::shared_ptr<real::Lan> lan{};           // made by the first machine of unmodified programs
+  // What the nodes have achieved since the run began, for `start-after`.
+  std::set<std::pair<NodeId, StartCondition::Kind>> milestones{};
 };
 
 // The Machine that the simulator gives to registered systems.
@@ -60,6 +68,8 @@ class SimulatedMachine : public Machine {
  public:
   [[nodiscard]] virtual Hardware& hardware() = 0;
   [[nodiscard]] virtual ClusterSlot& cluster() = 0;
+  // As `log`, for a line of which only `text` may be shown.
+  virtual void log_masked(const fact::Logged& line) = 0;
   virtual void halt_with(HaltCode code, std::string_view reason) = 0;
   virtual void show_assertion(const fact::Asserted& assertion) = 0;
 };

@@ -265,10 +265,11 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
   void show_removed(const Key& key) override {
     if (note("show_removed", std::string_view(key))) show(key, {}, true);
   }
-  void log(std::string_view text) override {
-    if (!note("log", text)) return;
-    publish(fact::Logged{std::string(text)});
-    if (const auto warning = warning_in(text)) publish(*warning);
+  void log(std::string_view text) override { log_masked({std::string(text)}); }
+  void log_masked(const fact::Logged& line) override {
+    if (!note("log", std::string_view(line.text))) return;
+    publish(line);
+    if (const auto warning = warning_in(line.text)) publish(*warning);
   }
   void log_line(const fact::Logged& line) override {
     if (note("log", std::string_view(line.text))) publish(line);

@@ -30,7 +30,14 @@ class OwnRun final : public RunningSystem {
         cluster_{.schedule = &schedule_, .spins = spins, .awaits_exit = run.awaits_exit},
         inspector_(run, cluster_),
         setup_(run),
-        separation_(run.view) {}
+        separation_(run.view) {
+    cluster_.is_disturbed = [&run] {
+      const auto is_down = [&run](const auto& each) {
+        return !each.second.up && !run.kernel.is_spare(run.kernel.address_of(each.first));
+      };
+      return run.has_faults() || std::ranges::any_of(run.view.world.nodes(), is_down);
+    };
+  }
 
   [[nodiscard]] std::vector<RunObserver*> observers() override {
     return {&rejected_replies_, &separation_, &setup_};
@@ -104,6 +111,18 @@ class OwnRun final : public RunningSystem {
     return !ends_at_first_failure(schedule_) && !(cluster_.state && cluster_.state->ends_run());
   }
 
+  // A process that keeps exiting must get the time to fail.
+  [[nodiscard]] MonotonicTime awaited_repair(MonotonicTime recovery_began,
+                                             MonotonicTime /*next_pass*/) override {
+    constexpr Duration kRestartsMax = 10min;
+    for (const Address host : run().kernel.hosts()) {
+      const Operable* const machine = run().kernel.operable(host);
+      if (machine != nullptr && machine->is_restarting() && !cluster_.is_disturbed())
+        return recovery_began + kRestartsMax;
+    }
+    return {};
+  }
+
   void add_findings() override {
     RunRecord& record = run().record;
     setup_.add_to(record);
@@ -120,6 +139,7 @@ class OwnRun final : public RunningSystem {
   void annotate() override { rejected_replies_.add_to(run().record); }
   void detach() override {
     cluster_.awaits_exit = {};
+    cluster_.is_disturbed = {};
     cluster_.inspections = {};
   }
 

@@ -76,10 +76,12 @@ std::string title_of(const SystemOptions& options) {
   for (const ParamSpec& param : spec->params) {
     const auto given = options.params.all().find(param.name);
     if (given == options.params.all().end()) continue;
-    const std::string text = to_text(given->second);
+    std::string text = to_text(given->second);
     if (spec->takes_settings || spec->is_program) {
       // A real program's options say little about which one it is.
       if (&param == &spec->params.front()) {
+        if (options.name == kProgramSystem && !main_program(options).empty())
+          text = main_program(options);
         out = spec->is_program ? text.substr(0, std::min(text.find(" -"), text.find(" {"))) : text;
       }
     } else if (text != param.fallback) {

@@ -1,5 +1,6 @@
 #include "sim/hosting/attach/setup.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "model/check.hpp"
@@ -63,11 +64,9 @@ std::string Setup::first_host_below(Operable::Stage stage) {
   std::string out;
   for (const Address host : kernel_.hosts()) {
     const Operable* const machine = kernel_.operable(host);
-    if (machine == nullptr || machine->stage() >= stage) continue;
-    if (const std::string problem = machine->setup_problem(); !problem.empty()) {
-      fail("`first-start` on " + to_name(host) + ": " + problem);
-    }
-    if (!out.empty()) continue;
+    if (machine == nullptr) continue;
+    if (std::string problem = machine->setup_problem(); !problem.empty()) fail(std::move(problem));
+    if (!out.empty() || machine->stage() >= stage) continue;
     out = to_name(host) +
           (stage == Operable::Stage::ready ? " has not passed `ready`" : " does not listen");
   }
@@ -117,7 +116,10 @@ void Setup::finish() {
     const std::string unready = first_host_below(Operable::Stage::ready);
     return unready.empty() && lacks_leader ? "`leader` has found no leader" : unready;
   };
-  wait(kSetupPatience, obstacle, [this] {
+  Duration patience = kSetupPatience;
+  for (const SystemOptions* const system : systems_in(schedule_.cluster))
+    patience = std::max(patience, system->params.get<Duration>("listens_within"));
+  wait(patience, obstacle, [this] {
     after(1s - kernel_.now().time_since_epoch() % 1s, [this] { is_under_way_ = false; });
   });
 }

@@ -68,7 +68,7 @@ void ReturnWatch::on_line(NodeId node, const fact::Logged& line) {
   if (life == lives_.end() || life->second->is_read) return;
   const std::string& pattern = life->second->claim.logged;
   if (pattern.empty() ? line.is<logged::RepairProbePassed>()
-                      : line.is<logged::Output>() && has_pattern(line.text, pattern))
+                      : line.is<logged::Output>() && has_pattern(line.printed(), pattern))
     begin_reads(life->second);
 }
 

@@ -10,6 +10,7 @@
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "sim/hosting/exit_diagnosis.hpp"
+#include "sim/hosting/real/container/node_options.hpp"
 #include "sim/hosting/real/date_hint.hpp"
 #include "sim/hosting/real/life.hpp"
 #include "sim/hosting/real/start_date.hpp"
@@ -44,16 +45,19 @@ GuestNode::GuestNode(Machine& machine, const SystemOptions& options,
       options_(options),
       hardware_(dynamic_cast<SimulatedMachine&>(machine).hardware()),
       cluster_(dynamic_cast<SimulatedMachine&>(machine).cluster()),
-      file_options_(file_options_of({machine.node(), machine.nodes(), options}, *cluster_.schedule,
-                                    commands, hardware_.random("directories", 0, 0))),
+      lan_(cluster_.lan != nullptr ? cluster_.lan : cluster_.lan = make_lan(*cluster_.schedule)),
+      mask_(options),
+      file_options_(file_options_of({machine.node(), machine.nodes(), options}, *lan_,
+                                    *cluster_.schedule, commands,
+                                    hardware_.random("directories", 0, 0))),
       storage_(hardware_),
       files_(file_options_, storage_),
-      network_(machine, machine.random("network")),
+      network_(machine, lan_, machine.random("network")),
       os_(std::make_unique<Linux>(
           LinuxOptions{
               .processors = static_cast<int>(options.params.get<std::int64_t>("processors")),
               .memory_bytes = options.params.get<Size>("memory").bytes,
-              .host_name = to_name(machine.node()),
+              .host_name = host_name_of(*lan_, options, machine.node()),
               .shows_calls = options.params.get<bool>("calls"),
               .patience = options.params.get<Duration>("patience").count(),
               .stalls = {options.params.get<Duration>("stall").count(),
@@ -74,6 +78,8 @@ GuestNode::GuestNode(Machine& machine, const SystemOptions& options,
   network_.add_client_machines(client_machines_in(*cluster_.schedule));
   network_.attach(*os_);
   os::CodeWitness::note_text("the processor", processor_identity());
+  if (const std::string& image = options.deployment.container.image; !image.empty())
+    os::CodeWitness::note_hash("the image " + image, image_of(options).digest);
   hardware_.set_resident(*this);
 }
 
@@ -85,9 +91,17 @@ GuestNode::~GuestNode() {
   export_files(files_, to_name(machine_.node()));
 }
 
+void GuestNode::tell_witness() {
+  ProgramWitness::tell([this] {
+    ProgramLife life = life_of(*os_, network_, files_);
+    for (std::string& file : life.files) file = mask_(file);
+    for (ProgramLife::Destination& each : life.destinations) each.address = mask_(each.address);
+    return life;
+  });
+}
+
 void GuestNode::end_programs() {
-  if (std::exchange(has_programs_, false))
-    ProgramWitness::tell([this] { return life_of(*os_, network_, files_); });
+  if (std::exchange(has_programs_, false)) tell_witness();
   network_.silence();
   storage_.freeze();
   os_.reset();
@@ -150,9 +164,7 @@ void GuestNode::on_io(std::uint64_t token, IoStatus status, ByteView data) {
 
 void GuestNode::on_killed() {
   advance();
-  if (std::exchange(has_programs_, false)) {
-    ProgramWitness::tell([this] { return life_of(*os_, network_, files_); });
-  }
+  if (std::exchange(has_programs_, false)) tell_witness();
   ++kills_;
   os_->kill_all();
   storage_.on_programs_killed();
@@ -232,9 +244,15 @@ bool reports_segfault(std::string_view text) {
 
 }  // namespace
 
+void GuestNode::log_output(std::string_view line) {
+  fact::Logged logged{mask_(line)};
+  if (logged.text != line) logged.unmasked = line;
+  dynamic_cast<SimulatedMachine&>(machine_).log_masked(logged);
+}
+
 void GuestNode::on_line(std::string_view line) {
   if (reports_segfault(line)) segfault_reporter_ = writer_;
-  machine_.log(line);
+  log_output(line);
   hear(line);
   watch_for_dates(line);
   crash_output_.read(line, CrashOutput::Time(now()));
@@ -263,7 +281,7 @@ void GuestNode::on_sanitized_write(std::string_view data) {
 }
 
 void GuestNode::on_call(const std::string& text) {
-  machine_.log_line({text, logged::SystemCall{}});
+  machine_.log_line({mask_(text), logged::SystemCall{}});
 }
 
 void GuestNode::on_fatal_signal(const GuestThread& thread, int signal) {
@@ -352,6 +370,20 @@ void GuestNode::on_server_exit(const std::string& process, int status) {
   fail_with(std::move(failure));
 }
 
+bool GuestNode::may_restart_after(int status, bool has_served) {
+  // The machine halts then, until its disk works again.
+  if (storage_.has_failed() || hardware_.disk().has_shown_damage()) return false;
+  const ProgramCrash crash =
+      CrashOutput(crash_output_).finish({CrashOutput::Time(now()), WEXITSTATUS(status)});
+  constexpr int kAbortInShell = 128 + SIGABRT;
+  const bool has_crashed = WIFSIGNALED(status) || WEXITSTATUS(status) == kAbortInShell ||
+                           is_segmentation_fault(status, crash, last_lines_) ||
+                           (has_served && status != 0 && !crash.frames.empty());
+  if (has_crashed && !allows_crashes()) return false;
+  crash_output_ = {};
+  return true;
+}
+
 bool GuestNode::allows_crashes() const {
   return options_.params.get<bool>("allow_crashes");
 }
@@ -393,6 +425,9 @@ void GuestNode::fail_with(fact::ProgramFailed failure) {
   // Without a code, the sentence is the program's own, and identifies the failure.
   const std::string hint = date_hint({last_lines_.begin(), last_lines_.end()}, options_);
   if (!hint.empty() && !failure.code.empty()) failure.how += "; " + hint;
+  for (OutputLine& line : failure.output) line.text = mask_(line.text);
+  for (std::string* const text : {&failure.how, &failure.crash.error, &failure.crash.last_line})
+    *text = mask_(*text);
   machine_.fail_with(failure);
 }
 
@@ -403,7 +438,8 @@ void GuestNode::stop_with(fact::ProgramFailed failure) {
 }
 
 void GuestNode::on_code_file(const std::string& path, int host_file) {
-  os::CodeWitness::note_file(path, host_file);
+  // A weak password could be found from its hash.
+  if (!mask_.is_secret(path)) os::CodeWitness::note_file(path, host_file);
 }
 
 void GuestNode::on_reported(std::string_view line) {
@@ -462,8 +498,8 @@ void GuestNode::arm_own(Duration after) {
 }
 
 Command GuestNode::command_of(const std::string& text, bool is_of_operator) const {
-  return guest_command(text, {machine_.node(), machine_.nodes(), options_}, *cluster_.schedule,
-                       is_of_operator);
+  return guest_command(text, {machine_.node(), machine_.nodes(), options_}, *lan_,
+                       *cluster_.schedule, is_of_operator);
 }
 
 std::string GuestNode::pattern_of(const std::string& text) const {

@@ -16,6 +16,7 @@
 #include "model/system.hpp"
 #include "sim/hosting/attach/cluster_state.hpp"
 #include "sim/hosting/crash_output.hpp"
+#include "sim/hosting/real/container/variables.hpp"
 #include "sim/hosting/real/machine_settings.hpp"
 #include "sim/kernel/resident.hpp"
 #include "sim/linux/captures.hpp"
@@ -93,6 +94,12 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   void sync_disk(std::function<void(bool is_ok)> done);
   // Fails the node if the line completes a sanitizer's report.
   void watch_for_reports(std::string_view line);
+  [[nodiscard]] const ValueMask& mask() const { return mask_; }
+  // Adds a line of a program to the log.
+  void log_output(std::string_view line);
+  // Whether a `restart` policy may cover this end of a server. It never covers a crash, such as a
+  // fatal signal, or an uncaught error after the server `has_served`, unless crashes are allowed.
+  [[nodiscard]] bool may_restart_after(int status, bool has_served);
   // A server has ended that should have stayed. `who` is the subject of a sentence.
   void on_server_exit(const std::string& process, int status);  // empty: the main one
 
@@ -126,6 +133,7 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   void fail_with(fact::ProgramFailed failure);
   // The same after it has stopped all programs, unless they have been stopped already.
   void stop_with(fact::ProgramFailed failure);
+  void tell_witness();
   void check_host_limits();
   void watch_for_dates(std::string_view line);
   [[nodiscard]] bool allows_crashes() const;
@@ -135,6 +143,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   const SystemOptions options_;
   Hardware& hardware_;
   ClusterSlot& cluster_;
+  const std::shared_ptr<Lan> lan_;
+  const ValueMask mask_;
   const FileSystem::Options file_options_;
   Storage storage_;
   FileSystem files_;

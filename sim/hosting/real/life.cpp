@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "sim/hosting/real/supervisor/assertions.hpp"
 #include "sim/linux/filesystem/file_system.hpp"
 #include "sim/linux/kernel/linux.hpp"
 #include "sim/linux/network/tcp/tcp.hpp"
@@ -21,9 +22,21 @@ ProgramLife life_of(const Linux& os, const Network& network, const FileSystem& f
     if (each.state == TCP_LISTEN) add(each.local, false);
   }
   for (const SocketListing& each : network.udp().sockets()) add(each.local, true);
-  ProgramLife out{.node = os.options().host_name,
-                  .ports = {ports.begin(), ports.end()},
-                  .files = files.written()};
+  ProgramLife out{
+      .node = network.self(), .ports = {ports.begin(), ports.end()}, .files = files.written()};
+  std::erase(out.files, kAssertionFile);
+  for (const auto& [to, was_reached] : network.attempts()) {
+    const std::string host = to.host.is_v4() ? to_text(to.host) : '[' + to_text(to.host) + ']';
+    const std::string name = network.lan().name_of(to.host);
+    out.destinations.push_back(
+        {.address = (name.empty() ? host : name) + ':' + std::to_string(to.port),
+         .port = to.port,
+         .node = network.node_at(to.host),
+         .is_loopback = to.host.is_loopback(),
+         .was_reached = was_reached});
+  }
+  for (const std::string& name : network.unknown_names())
+    out.destinations.push_back({.address = name});
   for (const auto& [id, process] : os.processes()) {
     if (id == kInitProcess) continue;
     out.processes.push_back({.program = process->program, .threads = process->threads.size()});

@@ -6,15 +6,21 @@
 #include <cstdlib>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <sstream>
 
+#include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "sim/hosting/handler/program.hpp"
+#include "sim/hosting/real/container/node_options.hpp"
+#include "sim/hosting/real/container/variables.hpp"
 #include "sim/hosting/real/host_substitutes.hpp"
 #include "sim/hosting/real/start_date.hpp"
 #include "sim/hosting/real/supervisor/assertions.hpp"
 #include "sim/hosting/real/supervisor/config_files.hpp"
 #include "sim/linux/kernel/programs.hpp"
+#include "sim/linux/network/dns.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::sim::real {
 
@@ -23,6 +29,44 @@ namespace {
 constexpr std::string_view kPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 constexpr std::string_view kNone = "none";  // what a file need not say
+
+std::optional<std::string> given_path(const SystemOptions& options) {
+  constexpr std::string_view kName = "PATH=";
+  const std::vector<NodeId> nodes = {NodeId(1)};
+  for (const std::string& each : variables_of({nodes.front(), nodes, options})) {
+    if (each.starts_with(kName)) return each.substr(kName.size());
+  }
+  return std::nullopt;
+}
+
+// A command as it is started.
+struct CommandWords {
+  std::vector<std::string> variables{};  // NAME=value in front of it
+  std::vector<std::string> arguments{};
+};
+
+CommandWords words_of(const std::string& command, const PlaceholderScope& scope,
+                      bool is_of_operator = false) {
+  CommandWords out;
+  for (const std::string& word :
+       command_words(command, scope, is_of_operator).value_or(decltype(out.arguments)())) {
+    (out.arguments.empty() && is_assignment(word) ? out.variables : out.arguments)
+        .push_back(with_dotenv(word, scope.system));
+  }
+  return out;
+}
+
+std::string working_directory(const SystemOptions& options) {
+  return options.deployment.container.workdir.empty() ? std::string(kAppFolder)
+                                                      : options.deployment.container.workdir;
+}
+
+// A relative path stays so where it is one of the scenario's folder.
+std::string from_workdir(const std::string& program, const SystemOptions& options) {
+  if (options.deployment.container.workdir.empty() || program.find('/') == std::string::npos)
+    return program;
+  return (std::filesystem::path(options.deployment.container.workdir) / program).lexically_normal();
+}
 
 // Where programs lie that are named by a whole path: guests see those folders.
 std::vector<std::string> folders_of(const SystemOptions& options,
@@ -38,10 +82,7 @@ std::vector<std::string> folders_of(const SystemOptions& options,
 // Of a program without a path. A PATH that the scenario gives is taken as it is.
 ProgramDirectory guest_directory_of(const std::string& name, const SystemOptions& options) {
   const std::string directory = folder_of_program(name, options);
-  const auto variables = split_words(text_param(options, "environment"));
-  const auto is_path = [](const std::string& each) { return each.starts_with("PATH="); };
-  if (directory.empty() || !root_directory(options).empty() ||
-      (variables && std::ranges::any_of(*variables, is_path))) {
+  if (directory.empty() || !root_directory(options).empty() || given_path(options)) {
     return {.path = directory};
   }
   return locate_for_guests(name, directory, text_param(options, "folder"));
@@ -67,25 +108,26 @@ std::map<std::string, std::string> mounts_of(const SystemOptions& options,
 }
 
 // Names that all nodes know, and no others: nothing outside of the cluster is asked.
-std::map<std::string, std::string> texts_for(const PlaceholderScope& scope,
-                                             std::uint32_t client_machines) {
-  std::string hosts = "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
-  std::vector<NodeId> machines = scope.nodes;
-  for (std::uint32_t c = 1; c <= client_machines; ++c)
-    machines.push_back(client_machine(ClientId(c)));
-  for (const NodeId node : machines) {
-    hosts += to_text(host_of(node)) + ' ' + to_name(node) + '\n';
-  }
+std::map<std::string, std::string> texts_for(const PlaceholderScope& scope, const Lan& lan) {
   const std::string user = std::to_string(kGuestUser);
+  const bool has_dns = scope.system.params.get<bool>("container");
+  const std::string server = has_dns ? "nameserver " + to_text(kNameServer.host) + '\n' : "";
   std::map<std::string, std::string> out = {
-      {"/etc/hosts", hosts},
-      {"/etc/hostname", to_name(scope.self) + '\n'},
-      {"/etc/resolv.conf", "options timeout:1 attempts:1\n"},
-      {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"},
+      {"/etc/hosts", lan.hosts_file()},
+      {"/etc/hostname", host_name_of(lan, scope.system, scope.self) + '\n'},
+      {"/etc/resolv.conf", server + "options timeout:1 attempts:1\n"},
+      {"/etc/nsswitch.conf",
+       std::string("passwd: files\ngroup: files\nhosts: files") + (has_dns ? " dns\n" : "\n")},
       {"/etc/passwd",
        "root:x:0:0:root:/root:/bin/sh\nnode:x:" + user + ':' + user + ":node:/data:/bin/sh\n"},
       {"/etc/group", "root:x:0:\nnode:x:" + user + ":\n"},
       {"/etc/machine-id", "7e301d00000040008000000000000000\n"}};
+  // The scripts of an image name its users and groups.
+  for (const char* const path : {"/etc/passwd", "/etc/group"}) {
+    if (scope.system.deployment.container.image.empty()) break;
+    const std::string own = os::read_or_empty(host_path_of(path, scope.system));
+    if (own.ends_with('\n')) out[path].insert(0, own);
+  }
   add_substitute_files(out);
   if (!root_directory(scope.system).empty()) out.erase("/etc/ld.so.cache");
   return out;
@@ -99,15 +141,10 @@ std::string text_param(const SystemOptions& options, std::string_view name) {
 }
 
 std::string folder_of_program(const std::string& name, const SystemOptions& options) {
-  constexpr std::string_view kName = "PATH=";
   const char* const own = root_directory(options).empty() ? std::getenv("PATH") : nullptr;
   std::string path = own == nullptr ? "" : std::string(own) + ':';
   path += kPath;  // servers lie in sbin, which only root has in its PATH
-  const auto variables = split_words(text_param(options, "environment"));
-  for (const std::string& each : variables.value_or(std::vector<std::string>{})) {
-    if (each.starts_with(kName)) path = each.substr(kName.size());
-  }
-  std::istringstream places(path);
+  std::istringstream places(given_path(options).value_or(path));
   for (std::string place; std::getline(places, place, ':');) {
     if (::access(host_path_of(place + '/' + name, options).c_str(), X_OK) == 0) return place;
   }
@@ -169,7 +206,8 @@ std::vector<ParamSpec> machine_params() {
       param_spec("clock_noise", ParamType::flag, "true",
                  "let the time that a clock read or RDTSC takes vary with the seed"),
       param_spec("container", ParamType::flag, "true",
-                 "show /data as a mount, and a container's cgroup and devices in /proc and /sys"),
+                 "as in a container: /data is a mount, there is a name server, and /proc and /sys "
+                 "show a cgroup and devices"),
       param_spec("date", ParamType::text, kDefaultDate,
                  "when the wall clock starts, in UTC: 2027-01-01 or 2027-01-01T12:00:00Z"),
       param_spec("stall", ParamType::duration, "0s",
@@ -206,7 +244,7 @@ std::string problem_of_machine(const SystemOptions& options,
     const std::vector<NodeId> nodes = {NodeId(1)};
     const auto filled = command_words(text_param(options, each), {nodes.front(), nodes, options});
     if (!filled) return filled.error();
-    if (filled->empty() && is_needed) return "the command is empty";
+    if (is_needed && std::ranges::all_of(*filled, is_assignment)) return "the command is empty";
   }
   const auto variables = split_words(text_param(options, "environment"));
   for (const std::string& each : *variables) {
@@ -227,20 +265,25 @@ std::string problem_of_machine(const SystemOptions& options,
     if (const auto words = split_words(value); !words) return setting + ": " + words.error();
   }
   if (std::string wrong = problem_of_files(options); !wrong.empty()) return wrong;
+  if (std::string wrong = problem_of_variables(options, templates_of(options, commands));
+      !wrong.empty())
+    return wrong;
   return problem_of_executable(options, text_param(options, commands.front()));
 }
 
 std::string problem_of_executable(const SystemOptions& options, const std::string& command) {
   const std::string folder = text_param(options, "folder");
   const std::vector<NodeId> nodes = {NodeId(1)};
-  const auto words = command_words(command, {nodes.front(), nodes, options});
-  if (!words || words->empty()) return {};
-  const std::string& name = words->front();
+  const CommandWords words = words_of(command, {nodes.front(), nodes, options});
+  if (words.arguments.empty()) return {};
+  const std::string name = from_workdir(words.arguments.front(), options);
   const bool is_bare = name.find('/') == std::string::npos;
   if (const std::string root = root_directory(options);
       !root.empty() && (is_bare ? folder_of_program(name, options).empty()
                                 : name.front() == '/' && host_path_of(name, options).empty())) {
-    return "there is no program `" + name + "` in the `root` " + root;
+    const std::string& image = options.deployment.container.image;
+    return "there is no program `" + name + "` in the " +
+           (image.empty() ? "`root` " + root : "image `" + image + '`');
   }
   if (is_bare) {
     return folder_of_program(name, options).empty()
@@ -261,7 +304,7 @@ std::string problem_of_executable(const SystemOptions& options, const std::strin
     const std::string guest_path = std::filesystem::path(kAppFolder) / name;
     if (root.empty() || !guest_path.starts_with(std::string(kAppFolder) + '/') ||
         ::access((root + guest_path).c_str(), F_OK) != 0)
-      return "there is no " + path;
+      return "there is no " + (path.empty() ? name : path);
     return "the scenario's folder hides the image's /app, which has `" + name +
            "`; to run that program, set `folder: " + text_param(options, "root") +
            "/app` and `root: ..`";
@@ -286,6 +329,20 @@ std::string templates_of(const SystemOptions& options,
   for (const std::string_view each : commands) out += text_param(options, each);
   for (const auto& [name, command] : deployment.processes) out += command;
   for (const std::string& command : deployment.first_start) out += command;
+  const auto add_container = [&out](const Container& container) {
+    out += container.arguments + container.healthy + container.hostname + join(container.aliases);
+    for (const auto& [path, file] : container.files) out += file.text;
+  };
+  add_container(deployment.container);
+  for (const auto& [node, variant] : deployment.per_node) {
+    add_container(variant.container);
+    out += variant.command + variant.environment;
+    for (const auto& [name, value] : variant.settings) out += value;
+  }
+  if (options.name == kProgramSystem) {
+    SystemOptions requests = options;
+    change_requests(requests, [&out](const std::string& text) { out += text; });
+  }
   // A setting may name another one.
   for (const auto& [name, value] : options.settings) out += value;
   return out;
@@ -301,24 +358,29 @@ bool checks_assertions(const Schedule& schedule) {
          std::ranges::count(schedule.check, "assertions-hold") != 0;
 }
 
-FileSystem::Options file_options_of(const PlaceholderScope& scope, const Schedule& schedule,
+FileSystem::Options file_options_of(const PlaceholderScope& scope, const Lan& lan,
+                                    const Schedule& schedule,
                                     const std::vector<std::string>& commands, std::uint64_t seed) {
   std::vector<std::string> programs;
   for (const std::string& command : commands) {
-    const auto words = command_words(command, scope);
-    if (words && !words->empty()) programs.push_back(words->front());
+    const CommandWords words = words_of(command, scope);
+    if (!words.arguments.empty()) programs.push_back(words.arguments.front());
   }
-  FileSystem::Options out{.app_folder = text_param(scope.system, "folder"),
-                          .texts = config_files(scope),
-                          .shown = folders_of(scope.system, programs),
-                          .mounts = mounted_directories(scope.system),
-                          .seed = seed};
-  out.texts.merge(texts_for(scope, client_machines_in(schedule)));
+  const Deployment& deployment = scope.system.deployment;
+  FileSystem::Options out{
+      .app_folder = deployment.container.image.empty() ? text_param(scope.system, "folder") : "",
+      .texts = config_files(scope),
+      .shown = folders_of(scope.system, programs),
+      .mounts = mounted_directories(scope.system),
+      .seed = seed};
+  out.texts.merge(texts_for(scope, lan));
+  out.volumes = volumes_of(scope.system);
+  out.workdir = deployment.container.workdir;
   out.root = root_directory(scope.system);
   out.mounts_data = scope.system.params.get<bool>("container");
   out.initial_time += date_shift(scope.system).count();
   out.mounts.merge(mounts_of(scope.system, programs));
-  for (const auto& [path, host] : scope.system.deployment.mounts) out.read_only.push_back(path);
+  for (const auto& [path, host] : deployment.container.mounts) out.read_only.push_back(path);
   if (checks_assertions(schedule)) {
     out.texts.emplace(kAssertionFile, "");
     out.reported = kAssertionFolder;
@@ -326,15 +388,15 @@ FileSystem::Options file_options_of(const PlaceholderScope& scope, const Schedul
   return out;
 }
 
-Command guest_command(const std::string& text, const PlaceholderScope& scope,
+Command guest_command(const std::string& text, const PlaceholderScope& scope, const Lan& lan,
                       const Schedule& schedule, bool is_of_operator) {
   const SystemOptions& options = scope.system;
-  using Words = std::vector<std::string>;
   // A command for any role has been checked for all of them.
-  Command out{
-      .arguments = command_words(text, scope, is_of_operator).value_or(Words{text}),
-      .environment = command_words(text_param(options, "environment"), scope).value_or(Words{}),
-      .folder = std::string(kAppFolder)};
+  CommandWords words = words_of(text, scope, is_of_operator);
+  if (words.arguments.empty()) words.arguments = {text};
+  Command out{.arguments = words.arguments,
+              .environment = variables_of(scope, words.variables),
+              .folder = working_directory(options)};
   std::string path(kPath);
   const auto add_place = [&path](const std::string& place) {
     if (!place.empty() && (':' + path + ':').find(':' + place + ':') == std::string::npos)
@@ -344,7 +406,7 @@ Command guest_command(const std::string& text, const PlaceholderScope& scope,
   if (const std::string name = needed_program(options); !name.empty()) {
     add_place(guest_directory_of(name, options).path);
   }
-  out.program = out.arguments.front();
+  out.program = from_workdir(out.arguments.front(), options);
   if (out.program.find('/') == std::string::npos) {
     const std::string place = guest_directory_of(out.program, options).path;
     add_place(place);
@@ -361,7 +423,7 @@ Command guest_command(const std::string& text, const PlaceholderScope& scope,
                                     "TZ=UTC",
                                     "PYTHONUNBUFFERED=1",
                                     "PYTHONDONTWRITEBYTECODE=1",
-                                    "HOSTNAME=" + to_name(scope.self),
+                                    "HOSTNAME=" + host_name_of(lan, options, scope.self),
                                     "PATH=" + path};
   if (checks_assertions(schedule)) {
     usual.push_back("ANTITHESIS_SDK_LOCAL_OUTPUT=" + std::string(kAssertionFile));
@@ -375,12 +437,6 @@ Command guest_command(const std::string& text, const PlaceholderScope& scope,
     if (!is_given) out.environment.push_back(each);
   }
   return out;
-}
-
-SystemOptions options_of_driver(SystemOptions options) {
-  options.params.set("root", std::string(kNone));
-  options.params.set("stall", Duration{});
-  return options;
 }
 
 }  // namespace rejoin::sim::real

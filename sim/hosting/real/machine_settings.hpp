@@ -21,7 +21,7 @@ namespace rejoin::sim::real {
 // What each system of real programs can be told of its machines: folder, environment, processors,
 // memory, calls.
 [[nodiscard]] std::vector<ParamSpec> machine_params();
-// Where a program without a path is found: by PATH of the scenario's `environment`, or else by
+// Where a program without a path is found: by the PATH of the machine's variables, or else by
 // ours. Empty: there is none.
 [[nodiscard]] std::string folder_of_program(const std::string& name, const SystemOptions& options);
 // What is wrong with that, and with these commands: a sentence; empty: nothing.
@@ -39,14 +39,11 @@ namespace rejoin::sim::real {
 [[nodiscard]] std::uint32_t client_machines_in(const Schedule& schedule);
 [[nodiscard]] bool checks_assertions(const Schedule& schedule);
 // `commands`: all that the machine may start.
-[[nodiscard]] FileSystem::Options file_options_of(const PlaceholderScope& scope,
+[[nodiscard]] FileSystem::Options file_options_of(const PlaceholderScope& scope, const Lan& lan,
                                                   const Schedule& schedule,
                                                   const std::vector<std::string>& commands,
                                                   std::uint64_t seed);
 [[nodiscard]] Command guest_command(const std::string& text, const PlaceholderScope& scope,
-                                    const Schedule& schedule, bool is_of_operator);
-
-// For the machine of a client, which has the host's files and never stalls.
-[[nodiscard]] SystemOptions options_of_driver(SystemOptions options);
+                                    const Lan& lan, const Schedule& schedule, bool is_of_operator);
 
 }  // namespace rejoin::sim::real

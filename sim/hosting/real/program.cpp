@@ -18,6 +18,8 @@
 #include "sim/hosting/real/clients/dollars.hpp"
 #include "sim/hosting/real/clients/driver_machine.hpp"
 #include "sim/hosting/real/clients/scenario_forms.hpp"
+#include "sim/hosting/real/container/node_options.hpp"
+#include "sim/hosting/real/container/variables.hpp"
 #include "sim/hosting/real/guest_node.hpp"
 #include "sim/hosting/real/supervisor/claim_watch.hpp"
 #include "sim/hosting/real/supervisor/config_files.hpp"
@@ -44,7 +46,7 @@ std::vector<std::string> commands_of(Machine& machine, const SystemOptions& opti
     if (!runs_commands(schedule, ClientId(machine.node().value - kFirstClientAddress))) return out;
   } else {
     out = {text_param(options, "command"), text_param(options, "client"), deployment.leader.command,
-           options.sharding.leave.command};
+           options.sharding.leave.command, deployment.container.healthy};
     for (const auto& [name, command] : deployment.processes) out.push_back(command);
     out.insert(out.end(), deployment.first_start.begin(), deployment.first_start.end());
   }
@@ -68,7 +70,7 @@ class ProgramNode final : public GuestNode {
         tried_(text_param(options, "tried")),
         requests_(
             ScenarioForms::of(options, machine.node()).value()),  // problem() has accepted them
-        caller_(machine, network(), [this] { return has_programs(); }),
+        caller_(machine, network(), mask(), [this] { return has_programs(); }),
         supervisor_(
             *this, [this] { return readiness(); },
             [this](const auto& errand) { send_leave(errand); }),
@@ -224,8 +226,7 @@ class ProgramNode final : public GuestNode {
   }
 
   [[nodiscard]] bool is_open(std::uint16_t port) const {
-    const Endpoint at{.host = host_of(machine().node()), .port = port};
-    return network().tcp().is_listening(at);
+    return network().tcp().entrance(port).has_value();
   }
 
   // Again and again, until the program is as the scenario says.
@@ -303,6 +304,7 @@ std::string problem_of_deployment(const SystemOptions& options) {
   if (deployment.first_start.empty()) {
     commands.insert(deployment.processes.begin(), deployment.processes.end());
     commands.emplace("leader", deployment.leader.command);
+    commands.emplace("healthy", deployment.container.healthy);
     commands.emplace("leave", options.sharding.leave.command);
   } else {
     commands.emplace("first-start", deployment.first_start.front());
@@ -310,7 +312,9 @@ std::string problem_of_deployment(const SystemOptions& options) {
   for (const auto& [name, command] : commands) {
     const std::string wrong =
         problem_of_executable(name == "driver" ? options_of_driver(options) : options, command);
-    if (!wrong.empty()) return fmt::format("for `{}`, {}", name, wrong);
+    if (wrong.empty()) continue;
+    return fmt::format("for `{}`, {}{}", name, wrong,
+                       name == "healthy" ? ". Install it, or remove the health check" : "");
   }
   for (const std::string_view name : {"first", "others"}) {
     if (text_param(options, name).empty() || !text_param(options, "command").empty()) continue;
@@ -328,19 +332,46 @@ bool has_client_program(const SystemOptions& options) {
   return !text_param(options, "client").empty() || !options.deployment.driver.empty();
 }
 
-std::string problem(const SystemOptions& options) {
+std::string problem_of_node(const SystemOptions& options) {
   if (std::string needed = problem_of_needs(options); !needed.empty()) return needed;
   std::string wrong = problem_of_machine(options, kCommandParams);
   if (wrong.empty()) wrong = problem_of_deployment(options);
   if (!wrong.empty()) return wrong;
   const auto requests = ScenarioForms::of(options);
   if (!requests) return requests.error();
+  SystemOptions filled = options;
+  change_requests(filled, [&options](std::string& text) { text = with_dotenv(text, options); });
+  if (!ScenarioForms::of(filled))
+    return "a value of `dotenv` does not fit into a request: it may have a brace or a line break";
   const auto dollars = check_dollars(options);
   return dollars ? "" : dollars.error();
 }
 
+std::string problem(const SystemOptions& role) {
+  for (const NodeId node : distinct_nodes(role)) {
+    const auto options = options_on(role, node);
+    const std::string wrong = options ? problem_of_node(*options) : options.error();
+    if (wrong.empty()) continue;
+    return role.deployment.per_node.empty() ? wrong : "on " + to_name(node) + ", " + wrong;
+  }
+  return {};
+}
+
+tl::expected<ScenarioForms, std::string> forms_of(const SystemOptions& role) {
+  return typical_requests(role).and_then([](const auto& own) { return ScenarioForms::of(own); });
+}
+
+std::unique_ptr<Replica> make(Machine& machine, const SystemOptions& role) {
+  if (is_client_machine(machine.node()))
+    return make_driver_machine(machine, role, commands_of(machine, role));
+  auto options = options_on(role, machine.node());
+  if (!options) throw InputError(options.error());  // Its image has gone since problem() saw it.
+  change_requests(*options, [&](std::string& text) { text = with_dotenv(text, role); });
+  return std::make_unique<ProgramNode>(machine, *options);
+}
+
 std::vector<std::string> doubts(const SystemOptions& options) {
-  const auto requests = ScenarioForms::of(options);
+  const auto requests = forms_of(options);
   if (!requests) return {};
   std::vector<std::string> out;
   if (std::string note = check_dollars(options).value_or(""); !note.empty())
@@ -385,7 +416,7 @@ Capabilities capabilities(const SystemOptions& options) {
 
 std::string model_problem(const SystemOptions& options, std::string_view model,
                           const Params& params) {
-  const auto requests = ScenarioForms::of(options);
+  const auto requests = forms_of(options);
   const history::Workload* const workload = history::Workloads::find(model);
   if (!requests || workload == nullptr) return {};  // reported elsewhere
   return requests->functions.problem(*workload, params, has_client_program(options));
@@ -421,9 +452,15 @@ std::vector<ParamSpec> params() {
       optional_text("client",
                     "your own client program, driven by JSON lines, instead of these requests"),
       optional_text("value", "JSON pointer to the value in a response: /data/value"),
+      optional_text("redis_password", "sent with AUTH before each Redis request: {env:PASSWORD}"),
+      optional_text("redis_user", "the user whose password that is"),
       optional_text("needs",
                     "the software that must be installed: etcd, of Debian's package etcd-server"),
       optional_text("tried", "the tested version, as the program prints it: Version: 2.9.10"),
+      param_spec("localhost", ParamType::choice, "auto",
+                 "with `shared`, a loopback port leads to the node that listens on it; `auto` "
+                 "means that if the nodes get their requests on different ports",
+                 {"auto", "shared", "own"}),
       {.name = "retries",
        .type = ParamType::flag,
        .unit = "",
@@ -445,11 +482,7 @@ std::vector<ParamSpec> params() {
      .is_program = true,
      .problem = problem,
      .lacks = lacks,
-     .make = [](Machine& machine, const SystemOptions& options) -> std::unique_ptr<Replica> {
-       if (is_client_machine(machine.node()))
-         return make_driver_machine(machine, options, commands_of(machine, options));
-       return std::make_unique<ProgramNode>(machine, options);
-     },
+     .make = make,
      .doubts = doubts,
      .model_problem = model_problem,
      .templates =

@@ -26,9 +26,15 @@ struct IpWireHeader {
 };
 static_assert(sizeof(IpWireHeader) == 40);
 
+constexpr std::size_t kAttemptsMax = 256;
+
 }  // namespace
 
-Network::Network(Machine& machine, std::uint64_t entropy) : machine_(machine), entropy_(entropy) {}
+Network::Network(Machine& machine, std::shared_ptr<Lan> lan, std::uint64_t entropy)
+    : machine_(machine),
+      lan_(std::move(lan)),
+      extra_address_(lan_->host(machine.node()).address),
+      entropy_(entropy) {}
 Network::~Network() = default;
 
 void Network::attach(Linux& os) {
@@ -39,7 +45,8 @@ void Network::attach(Linux& os) {
 }
 
 bool Network::is_self(const IpAddress& host) const {
-  return host.is_loopback() || host == host_of(self()) || host == six_of(self());
+  return host.is_loopback() || host == host_of(self()) || host == six_of(self()) ||
+         host == extra_address_;
 }
 
 NodeId Network::node_at(const IpAddress& host) const {
@@ -50,7 +57,12 @@ NodeId Network::node_at(const IpAddress& host) const {
     const NodeId machine = client_machine(client);
     if (host_of(machine) == host || six_of(machine) == host) return machine;
   }
-  return {};
+  return lan_->node_at(host);
+}
+
+NodeId Network::next_hop(int protocol, const Endpoint& to) const {
+  if (to.host.is_loopback()) return lan_->owner_of(protocol, to, self());
+  return is_self(to.host) ? NodeId{} : node_at(to.host);
 }
 
 std::optional<IpAddress> Network::source_for(const IpAddress& destination,
@@ -63,16 +75,17 @@ std::optional<IpAddress> Network::source_for(const IpAddress& destination,
     return is_usable ? std::optional(bound) : std::nullopt;
   }
   if (destination.is_loopback()) return destination.is_v4() ? kLoopback : kLoopbackSix;
+  if (extra_address_ && !lan_->node_at(destination).is_none()) return extra_address_;
   return destination.is_v4() ? host_of(self()) : six_of(self());
 }
 
 void Network::send(IpPacket packet, std::string_view name) {
   if (is_silent_) return;
+  // An ICMP error goes to the UDP socket that caused it.
+  if (const NodeId node = next_hop(IPPROTO_UDP, packet.to); !node.is_none())
+    return send_to(node, packet, name);
   capture_packet(packet);
-  if (!is_self(packet.to.host)) {
-    if (const NodeId node = node_at(packet.to.host); !node.is_none()) transmit(node, packet, name);
-    return;
-  }
+  if (!is_self(packet.to.host)) return;
   ++loopback_traffic_.sent_packets;
   loopback_traffic_.sent_bytes += packet.payload.size();
   packet.interface = kLoopbackInterface;
@@ -82,6 +95,11 @@ void Network::send(IpPacket packet, std::string_view name) {
     loopback_alarm_ = 0;
     flush_loopback();
   });
+}
+
+void Network::send_to(NodeId to, const IpPacket& packet, std::string_view name) {
+  capture_packet(packet);
+  transmit(to, packet, name);
 }
 
 void Network::send_to_all(const IpPacket& packet, std::string_view name) {
@@ -114,9 +132,20 @@ void Network::flush_loopback() {
   is_delivering_ = false;
 }
 
-void Network::on_message(NodeId /*from*/, std::string_view body) {
-  if (os_ == nullptr || is_silent_) return;
-  if (const std::optional<IpPacket> packet = decode_packet(body)) deliver(*packet);
+void Network::on_message(NodeId from, std::string_view body) {
+  std::optional<IpPacket> packet = decode_packet(body);
+  if (os_ == nullptr || is_silent_ || !packet) return;
+  packet->sender = from;
+  if (packet->to.host.is_loopback()) packet->interface = kLoopbackInterface;
+  deliver(*packet);
+}
+
+void Network::note_attempt(const Endpoint& to, bool has_succeeded) {
+  if (attempts_.size() < kAttemptsMax || attempts_.contains(to)) attempts_[to] |= has_succeeded;
+}
+
+void Network::note_unknown_name(const std::string& name) {
+  if (unknown_names_.size() < kAttemptsMax) unknown_names_.insert(name);
 }
 
 std::optional<IpPacket> decode_packet(std::string_view body) {

@@ -9,13 +9,15 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "model/system.hpp"
-#include "sim/linux/network/address.hpp"
+#include "sim/linux/network/lan.hpp"
 
 namespace rejoin::sim::real {
 
@@ -38,6 +40,7 @@ struct IpPacket {
   std::uint8_t hop_limit = kDefaultHopLimit;
   std::uint8_t traffic_class = 0;
   int interface = kLoopbackInterface;  // on which it arrived
+  NodeId sender{};                     // if it arrived from another machine
 };
 
 // Of a datagram of the simulated network. Nothing if it is too short.
@@ -45,7 +48,7 @@ struct IpPacket {
 
 class Network {
  public:
-  Network(Machine& machine, std::uint64_t entropy);
+  Network(Machine& machine, std::shared_ptr<Lan> lan, std::uint64_t entropy);
   Network(const Network&) = delete;
   Network& operator=(const Network&) = delete;
   ~Network();
@@ -63,18 +66,24 @@ class Network {
   [[nodiscard]] UnixNames& unix_names() const { return *unix_names_; }
 
   // ---- Routing ----
+  [[nodiscard]] Lan& lan() const { return *lan_; }
   [[nodiscard]] NodeId self() const { return machine_.node(); }
   [[nodiscard]] bool is_self(const IpAddress& host) const;
   // None if no node has the address.
   [[nodiscard]] NodeId node_at(const IpAddress& host) const;
+  // The other machine that gets packets for this endpoint. None: this one does, or nobody.
+  [[nodiscard]] NodeId next_hop(int protocol, const Endpoint& to) const;
   // The source address for unicast packets to `destination` from a socket that is bound to `bound`,
   // which may be a wildcard. Nothing (ENETUNREACH) unless it is this machine or another node.
   [[nodiscard]] std::optional<IpAddress> source_for(const IpAddress& destination,
                                                     const IpAddress& bound) const;
 
   // ---- Packets ----
-  // Sends a unicast packet. `name` appears in traces. A packet without a route is dropped.
+  // Sends a unicast packet of UDP or ICMP. `name` appears in traces. A packet without a route is
+  // dropped.
   void send(IpPacket packet, std::string_view name);
+  // The same if the machine that gets it is known.
+  void send_to(NodeId to, const IpPacket& packet, std::string_view name);
   // Sends a copy to every other node.
   void send_to_all(const IpPacket& packet, std::string_view name);
   // Delivers the queued packets for this machine, and the replies to them, unless a delivery is
@@ -82,6 +91,13 @@ class Network {
   void flush_loopback();
   // A datagram of the simulated network has arrived. TCP packets go to `Tcp::on_packet`.
   void on_message(NodeId from, std::string_view body);
+
+  // ---- For diagnoses ----
+  // The first endpoints to which programs have tried to connect, and whether they ever could.
+  void note_attempt(const Endpoint& to, bool has_succeeded);
+  void note_unknown_name(const std::string& name);
+  [[nodiscard]] const std::map<Endpoint, bool>& attempts() const { return attempts_; }
+  [[nodiscard]] const std::set<std::string>& unknown_names() const { return unknown_names_; }
 
   struct Traffic {
     std::uint64_t received_packets = 0;
@@ -98,6 +114,8 @@ class Network {
   void deliver(const IpPacket& packet);
 
   Machine& machine_;
+  const std::shared_ptr<Lan> lan_;
+  const std::optional<IpAddress> extra_address_;
   const std::uint64_t entropy_;
   std::uint32_t client_machines_ = 0;
   Linux* os_ = nullptr;
@@ -105,6 +123,8 @@ class Network {
   bool is_delivering_ = false;
   std::uint64_t loopback_alarm_ = 0;
   std::deque<IpPacket> loopback_;
+  std::map<Endpoint, bool> attempts_;
+  std::set<std::string> unknown_names_;
   Traffic loopback_traffic_{};
   Traffic ethernet_traffic_{};
   std::unique_ptr<UnixNames> unix_names_;

@@ -14,9 +14,10 @@ bool addresses_overlap(const PortBinding& one, const PortBinding& other) {
 }  // namespace
 
 long PortTable::bind(PortBinding& binding) {
-  for (int left = kLastEphemeralPort - kFirstEphemeralPort + 1; binding.local.port == 0; --left) {
+  for (int left = ephemeral_.count; binding.local.port == 0; --left) {
     if (left == 0) return -EADDRINUSE;
-    if (const std::uint16_t port = next_ephemeral(); !is_used(port)) binding.local.port = port;
+    if (const std::uint16_t port = ephemeral_.at(++turn_); !is_used(port))
+      binding.local.port = port;
   }
   if (conflicts(binding)) return -EADDRINUSE;
   insert(binding);
@@ -46,11 +47,6 @@ bool PortTable::conflicts(const PortBinding& binding) const {
     return true;
   }
   return false;
-}
-
-std::uint16_t PortTable::next_ephemeral() {
-  if (last_ephemeral_ == kLastEphemeralPort) last_ephemeral_ = kFirstEphemeralPort - 1;
-  return ++last_ephemeral_;
 }
 
 }  // namespace rejoin::sim::real

@@ -12,6 +12,16 @@ namespace rejoin::sim::real {
 inline constexpr std::uint16_t kFirstEphemeralPort = 32'768;  // net.ipv4.ip_local_port_range
 inline constexpr std::uint16_t kLastEphemeralPort = 60'999;
 
+struct PortRange {
+  std::uint16_t first = kFirstEphemeralPort;
+  std::uint16_t count = kLastEphemeralPort - kFirstEphemeralPort + 1;
+
+  // Cycles through the range.
+  [[nodiscard]] std::uint16_t at(std::uint64_t turn) const {
+    return static_cast<std::uint16_t>(first + turn % count);
+  }
+};
+
 struct PortSharing {
   bool is_v6_only = false;
   bool reuse_address = false;
@@ -29,6 +39,8 @@ struct PortBinding {
 
 class PortTable {
  public:
+  explicit PortTable(PortRange ephemeral) : ephemeral_(ephemeral) {}
+
   // Adds the binding, and chooses an unused ephemeral port if its port is 0. Returns 0 or
   // -EADDRINUSE.
   long bind(PortBinding& binding);
@@ -39,12 +51,12 @@ class PortTable {
   // True if another binding excludes this one. listen(2) checks again.
   [[nodiscard]] bool conflicts(const PortBinding& binding) const;
   [[nodiscard]] bool is_used(std::uint16_t port) const { return bindings_.contains(port); }
-  // Cycles through the ephemeral ports, used or not.
-  [[nodiscard]] std::uint16_t next_ephemeral();
+  [[nodiscard]] const PortRange& ephemeral() const { return ephemeral_; }
 
  private:
   std::multimap<std::uint16_t, const PortBinding*> bindings_;
-  std::uint16_t last_ephemeral_ = kFirstEphemeralPort;
+  const PortRange ephemeral_;
+  std::uint64_t turn_ = 0;
 };
 
 }  // namespace rejoin::sim::real

@@ -8,6 +8,7 @@
 
 #include "model/hash.hpp"
 #include "sim/linux/kernel/linux.hpp"
+#include "sim/linux/network/dns.hpp"
 
 namespace rejoin::sim::real {
 
@@ -52,6 +53,7 @@ long UdpSocket::bind_to(const Endpoint& local) {
   const Endpoint before = std::exchange(binding_.local, local);
   const long error = os_.network().udp().ports_.bind(binding_);
   if (error != 0) binding_.local = before;
+  if (error == 0) os_.network().lan().note_bound(os_.network().self(), IPPROTO_UDP, binding_);
   return error;
 }
 
@@ -360,7 +362,16 @@ UdpSocket* Udp::find(const IpPacket& packet) const {
 
 void Udp::on_packet(const IpPacket& packet) {
   if (is_group_address(packet.to.host)) return deliver_to_all(packet);
+  if (!packet.sender.is_none()) network_.note_attempt(packet.from, true);
   if (UdpSocket* const socket = find(packet)) return socket->enqueue(packet);
+  if (packet.to == kNameServer) {
+    const DnsAnswer answer = answer_dns(packet.payload, network_.lan());
+    if (!answer.unknown_name.empty()) network_.note_unknown_name(answer.unknown_name);
+    if (answer.message.empty()) return;
+    return network_.send(
+        {.protocol = IPPROTO_UDP, .from = packet.to, .to = packet.from, .payload = answer.message},
+        "dns");
+  }
   ++counters_.without_port;
   network_.send({.protocol = IPPROTO_ICMP,
                  .from = packet.to,
@@ -387,6 +398,7 @@ void Udp::deliver_to_all(const IpPacket& packet) {
 }
 
 void Udp::on_port_unreachable(const IpPacket& report) {
+  network_.note_attempt(report.from, false);
   UdpSocket* const socket = find(report);
   if (socket != nullptr) socket->on_port_unreachable(report);
 }

@@ -58,7 +58,8 @@ Result<EngineImage> inspect_image(const std::string& reference) {
   return tl::unexpected(
       "is missing (" + (answers.empty() ? "neither Docker nor Podman is installed" : answers) +
       "): get it with `" + (puller.empty() ? "docker" : puller) + " pull " + reference +
-      "`, or name an archive from `skopeo copy docker://" + reference + " oci-archive:image.tar`");
+      "` or `docker compose build`, or name an archive from `skopeo copy docker://" + reference +
+      " oci-archive:image.tar`");
 }
 
 Result<> save_image(const EngineImage& image, const std::string& file) {

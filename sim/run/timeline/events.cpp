@@ -118,14 +118,14 @@ bool Events::matches(const Wait& wait, const trigger::When& when, const FactSour
     case What::logged: {
       const auto* f = std::get_if<fact::Logged>(&fact);
       if (f == nullptr || f->is<logged::SystemCall>()) return false;
-      if (when.count == 0) return f->text.find(when.text) != std::string::npos;
+      if (when.count == 0) return f->printed().find(when.text) != std::string::npos;
       if (!of_node) return false;
       const ClusterOptions& cluster = schedule_.cluster;
       // Only a cluster without roles uses this list, and there it has all nodes.
       const std::vector<NodeId> nodes = nodes_that(cluster, &Role::holds_data);
       const auto pattern =
           fill_in(when.text, {source.node, nodes, system_on(cluster, source.node)}, true);
-      return pattern && has_pattern(f->text, *pattern) && ++wait.lines >= when.count;
+      return pattern && has_pattern(f->printed(), *pattern) && ++wait.lines >= when.count;
     }
     case What::committed_index:
       return committed_.value >= when.count;

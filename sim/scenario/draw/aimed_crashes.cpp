@@ -4,6 +4,7 @@
 #include <array>
 
 #include "model/random.hpp"
+#include "model/roles.hpp"
 #include "sim/scenario/read/nemesis/hosts.hpp"
 
 namespace rejoin::sim {
@@ -50,7 +51,8 @@ std::vector<DrawnStep> last_crash_of_all(const std::vector<const NemesisFault*>&
     Tree params = make_map({}, fault->mark);
     for (const auto& [name, draw] : fault->values) {
       for (std::uint64_t i = 0; i < draw.count && params.find(name) == nullptr; ++i) {
-        if (name != "target" || nodes_hit(draw.at(i), schedule).least >= schedule.cluster.nodes)
+        if (name != "target" ||
+            nodes_hit(draw.at(i), schedule).least >= lasting_nodes(schedule.cluster).size())
           params.set(name, draw.at(i));
       }
     }

@@ -52,7 +52,7 @@ class Drawer {
         schedule_(schedule),
         dice_(variation),
         windows_(windows) {
-    for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) nodes_.emplace_back(n);
+    nodes_ = lasting_nodes(schedule.cluster);
   }
 
   std::optional<NemesisDraw> run() {

@@ -43,7 +43,7 @@ class RoundDrawer {
         schedule_(schedule),
         variation_(variation),
         dice_(variation) {
-    for (NodeId node(1); node.value <= schedule.cluster.nodes; node = node.next())
+    for (const NodeId node : lasting_nodes(schedule.cluster))
       (is_initial_member(schedule.cluster, node) ? members_ : spares_).insert(node);
   }
 
@@ -292,9 +292,7 @@ class RoundDrawer {
   // Names the hosts, and draws again while they include a node that is not there to be hit.
   Tree draw_victims(const Alternatives& choices, const Nodes& allowed, const Nodes& wanted) {
     constexpr int kTriesMax = 64;
-    std::vector<NodeId> all;
-    for (NodeId node(1); node.value <= schedule_.cluster.nodes; node = node.next())
-      all.push_back(node);
+    const std::vector<NodeId> all = lasting_nodes(schedule_.cluster);
     Tree out;
     for (int n = 0; n < kTriesMax; ++n) {
       const Tree choice = choices.at(below(static_cast<std::size_t>(choices.count)));

@@ -1,8 +1,10 @@
 #include "sim/scenario/merge/system_value.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "model/params.hpp"
+#include "model/system.hpp"
 #include "sim/scenario/merge/short_forms.hpp"
 
 namespace rejoin::sim {
@@ -28,6 +30,11 @@ void set(Tree& map, const Entry& entry) {
 
 }  // namespace
 
+bool implies_program(const Tree& system) {
+  return std::ranges::any_of(std::array{"processes", "image", "per-node"},
+                             [&system](const char* key) { return system.find(key) != nullptr; });
+}
+
 Tree flat_system(const Tree& system, const Vocabulary& vocabulary) {
   const auto names_one = [&vocabulary](const Entry& entry) {
     return find_plugin(vocabulary.systems, entry.key) != nullptr;
@@ -39,7 +46,13 @@ Tree flat_system(const Tree& system, const Vocabulary& vocabulary) {
   }
   if (!system.is_map() || is_pick(system)) return system;
   const auto named = std::find_if(system.entries.begin(), system.entries.end(), names_one);
-  if (named == system.entries.end()) return system;
+  if (named == system.entries.end()) {
+    if (!implies_program(system)) return system;
+    out.entries = system.entries;
+    out.entries.insert(out.entries.begin(),
+                       {std::string(kProgramSystem), system.mark, nothing_at(system.mark)});
+    return out;
+  }
   const bool has_params = named->value.is_map() && !is_pick(named->value);
   out.entries.push_back(
       {named->key, named->mark, has_params ? nothing_at(named->value.mark) : named->value});

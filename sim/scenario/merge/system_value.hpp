@@ -10,6 +10,9 @@
 
 namespace rejoin::sim {
 
+// Whether it has a key that says what unmodified programs to run, and so needs no `program`.
+[[nodiscard]] bool implies_program(const Tree& system);
+
 // As the last of these: one map, first the name with the first parameter (null: not given), then
 // parameters by name. What names no system stays as it is.
 [[nodiscard]] Tree flat_system(const Tree& system, const Vocabulary& vocabulary);

@@ -61,6 +61,12 @@ inline Choices choices_of(TopologyOptions::Kind /*any*/) {
 inline Choices choices_of(action::Workload::Arrivals /*any*/) {
   return {"poisson", "even"};
 }
+inline Choices choices_of(RestartPolicy /*any*/) {
+  return {"never", "on-failure", "always"};
+}
+inline Choices choices_of(StartCondition::Kind /*any*/) {
+  return {"started", "healthy", "completed"};
+}
 inline Choices choices_of(Step::Origin /*any*/) {
   return {"file", "nemesis"};
 }

@@ -55,6 +55,16 @@ Tree from(const T& value) {
   return member_tree(value.*Member);
 }
 
+// Of a text, or of a list or a map of texts.
+template <auto Member, class T>
+Tree as_text(const T& value) {
+  if constexpr (std::is_convertible_v<decltype(value.*Member), std::string>) {
+    return text_tree(value.*Member);
+  } else {
+    return texts_tree(value.*Member);
+  }
+}
+
 template <class T, class M>
 T class_of_member(M T::*member);
 

@@ -44,6 +44,27 @@ std::string readable(Duration duration) {
 
 }  // namespace
 
+Tree text_tree(const std::string& text) {
+  Tree out = make_scalar(text);
+  out.quoted = true;
+  return text.empty() ? Tree() : out;
+}
+
+Tree texts_tree(const std::vector<std::string>& texts) {
+  Tree out = make_list({});
+  for (const std::string& text : texts) out.items.push_back(text_tree(text));
+  return out;
+}
+
+Tree texts_tree(const std::map<std::string, std::string>& texts) {
+  Tree out = make_map({});
+  for (const auto& [name, text] : texts) {
+    out.entries.push_back({name, {}, make_scalar(text)});
+    out.entries.back().value.quoted = true;
+  }
+  return out;
+}
+
 Tree tree_of(Duration duration) {
   return make_scalar(readable(duration));
 }
@@ -250,13 +271,7 @@ Tree system_tree(const SystemOptions& system, const Vocabulary* vocabulary) {
   Tree out = make_map({});
   const bool is_named = plugin.is_scalar();
   out.set(system.name, is_named ? make_map({}) : plugin.entries.front().value);
-  Tree settings = make_map({});
-  for (const auto& [name, value] : system.settings) {
-    Tree text = make_scalar(value);
-    text.quoted = true;
-    settings.set(name, std::move(text));
-  }
-  out.find(system.name)->set("settings", std::move(settings));
+  out.find(system.name)->set("settings", texts_tree(system.settings));
   return out;
 }
 

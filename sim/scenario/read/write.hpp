@@ -3,6 +3,7 @@
 // Saved searches and baselines are identified by hashes of this output, so it must stay the same.
 #pragma once
 
+#include <map>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -18,6 +19,10 @@
 namespace rejoin::sim {
 
 [[nodiscard]] Tree map_of(std::vector<std::pair<std::string, Tree>> entries);
+// In quotes. An empty text gives a null tree.
+[[nodiscard]] Tree text_tree(const std::string& text);
+[[nodiscard]] Tree texts_tree(const std::vector<std::string>& texts);
+[[nodiscard]] Tree texts_tree(const std::map<std::string, std::string>& texts);
 [[nodiscard]] Tree tree_of(Duration duration);
 [[nodiscard]] Tree tree_of(const ParamValue& value);
 [[nodiscard]] Tree tree_of(const Params& params);

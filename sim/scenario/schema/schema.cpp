@@ -260,6 +260,10 @@ void add_system_types(const Vocabulary& vocabulary, Types& types) {
   types["leave-order"] = any_of({string_type(), of_form(kLeaveOrderForm, types)});
   types["files"] = named(of_form(kConfigFileForm, types));
   types["mounts"] = any_of({types.at("strings"), types.at("named-texts")});
+  types["restart-policy"] = {{"enum", choices_of(RestartPolicy{})}};
+  types["start-after"] = any_of({types.at("strings"), types.at("named-texts")});
+  types["ports"] = named({{"type", "integer"}});
+  types["per-node"] = named(of_form(kNodeVariantForm, types));
   types["leader-probe"] = any_of({string_type(), of_form(kLeaderProbeForm, types)});
   types["system"] = any_of({one_of(names_of(vocabulary.systems)), system_map(vocabulary, types)});
   Json role = of_form(kRoleForm, types);

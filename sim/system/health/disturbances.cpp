@@ -51,7 +51,7 @@ bool is_majority(const RunView& run, const std::vector<NodeId>& nodes) {
       node = node.next();
       if (!run.kernel.is_spare(run.kernel.address_of(node))) lead += contains(nodes, node) ? 1 : -1;
     }
-    return lead > 0;
+    return lead > 0 || system_on(run.schedule.cluster, node).deployment.is_one_shot;
   });
 }
 

@@ -113,8 +113,8 @@ void Caller::ask_for_owners(const RequestForm& form, const std::string& pointer,
             [this, request, pointer](const Reply& reply) {
               if (reply.redirect) return refuse(request, reply.why);
               if (reply.outputs.empty()) return conclude(request, reply);
-              const auto owners =
-                  owners_in(history::to_json(reply.outputs.front()), pointer, machine_.nodes());
+              const auto owners = owners_in(history::to_json(reply.outputs.front()), pointer,
+                                            machine_.nodes(), network_.lan().other_names());
               if (!owners) throw InputError(owners.error());
               machine_.answer(request, {.result = ResultKind::value, .owners = *owners});
             }});
@@ -152,10 +152,10 @@ void Caller::probe(const RequestForm& form, Intent intent, const Probed& done) {
 
 void Caller::send(const Call& call) {
   const bool is_ipv6 = call.route.host.find(':') != std::string::npos;
-  const Endpoint at{.host = is_ipv6 ? six_of(machine_.node()) : host_of(machine_.node()),
-                    .port = call.route.port};
-  const auto on_reply = [this, call](const Reply& reply) {
-    if (!reply.redirect || node_named(reply.redirect->host) != machine_.node()) {
+  const auto on_reply = [this, call](Reply reply) {
+    for (std::string* const text : {&reply.why, &reply.body, &reply.mismatch.says})
+      *text = mask_(*text);
+    if (!reply.redirect || node_at(*reply.redirect) != machine_.node()) {
       return call.done(reply);
     }
     if (call.redirects == kRedirectsWithinNodeMax) {
@@ -167,15 +167,17 @@ void Caller::send(const Call& call) {
     send(next);
   };
   Tcp& tcp = network_.tcp();
-  if (!tcp.is_listening(at)) {
-    return call.done(
-        Reply::of(ResultKind::unavailable, "nobody listens on port " + std::to_string(at.port)));
+  const std::optional<Endpoint> entrance = tcp.entrance(call.route.port, is_ipv6);
+  if (!entrance) {
+    return call.done(Reply::of(ResultKind::unavailable,
+                               "nobody listens on port " + std::to_string(call.route.port)));
   }
+  const Endpoint& at = *entrance;
   Exchange exchange = call.begin(call.route);
   const std::string bytes = std::move(exchange.request);
-  const auto block = std::make_shared<ControlBlock>(tcp, is_ipv6 ? AF_INET6 : AF_INET);
+  const auto block = std::make_shared<ControlBlock>(tcp, at.host.is_v4() ? AF_INET : AF_INET6);
   block->settings.no_delay = block->settings.is_urgent_inline = block->settings.acks_at_once = true;
-  block->binding.local.host = host_of(call.request.id.client);
+  block->binding.local.host = at.host.is_loopback() ? at.host : host_of(call.request.id.client);
   block->remote = at;
   block->client =
       std::make_unique<ClientEnd>(tcp, *block, std::move(exchange), is_running_, on_reply);
@@ -194,7 +196,7 @@ void Caller::send(const Call& call) {
 void Caller::redirect(const SystemRequest& request, const Reply& reply) {
   const Referral next{.count = Referral::decode(request.redirect).count + 1,
                       .route = *reply.redirect};
-  const NodeId node = node_named(next.route.host);
+  const NodeId node = node_at(next.route);
   if (node.is_none()) {
     const std::string why =
         "redirected to " + excerpt(next.route.host) + ", which is not a node of the cluster";
@@ -238,12 +240,17 @@ void Caller::conclude(const SystemRequest& request, const Reply& reply) {
   machine_.answer(request, *reply.answer);
 }
 
-NodeId Caller::node_named(const std::string& host) const {
-  for (const NodeId node : machine_.nodes()) {
-    if (host == to_name(node)) return node;
+NodeId Caller::node_at(const Route& route) const {
+  const Lan& lan = network_.lan();
+  const NodeId self = machine_.node();
+  std::vector<IpAddress> addresses = lan.addresses_of(route.host);
+  if (const auto address = parse_ip_address(route.host)) addresses = {*address};
+  if (addresses.empty()) return {};
+  if (addresses.front().is_loopback() && lan.host(self).shares_localhost) {
+    const NodeId other = lan.owner_of(IPPROTO_TCP, {addresses.front(), route.port}, self);
+    return other.is_none() ? self : other;
   }
-  const std::optional<IpAddress> address = parse_ip_address(host);
-  const NodeId node = address ? network_.node_at(*address) : NodeId{};
+  const NodeId node = network_.node_at(addresses.front());
   return is_client_machine(node) ? NodeId{} : node;
 }
 

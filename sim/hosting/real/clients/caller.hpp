@@ -16,6 +16,7 @@
 
 #include "model/system.hpp"
 #include "sim/hosting/real/clients/request_forms.hpp"
+#include "sim/hosting/real/container/variables.hpp"
 #include "sim/linux/network/network.hpp"
 
 namespace rejoin::sim::real {
@@ -23,8 +24,9 @@ namespace rejoin::sim::real {
 class Caller {
  public:
   // `is_running`: false while the programs of the node are being destroyed.
-  Caller(Machine& machine, Network& network, std::function<bool()> is_running)
-      : machine_(machine), network_(network), is_running_(std::move(is_running)) {}
+  Caller(Machine& machine, Network& network, const ValueMask& mask,
+         std::function<bool()> is_running)
+      : machine_(machine), network_(network), mask_(mask), is_running_(std::move(is_running)) {}
 
   // Answers the client, unless the outcome is unknown. The form must outlive the programs.
   void ask(const RequestForm& form, const SystemRequest& request);
@@ -55,12 +57,13 @@ class Caller {
   void conclude(const SystemRequest& request, const Reply& reply);
   void redirect(const SystemRequest& request, const Reply& reply);
   // None: the host is not a node of the cluster.
-  [[nodiscard]] NodeId node_named(const std::string& host) const;
+  [[nodiscard]] NodeId node_at(const Route& route) const;
   // Logs each distinct line once, up to a limit. Reports show it with the program's output.
   void note(const std::string& opening, const SystemRequest& request, const Reply& reply);
 
   Machine& machine_;
   Network& network_;
+  const ValueMask& mask_;
   const std::function<bool()> is_running_;
   std::map<OperationKind, std::set<std::string>> notes_;
   bool has_found_value_ = false;

@@ -1,6 +1,7 @@
 #include "sim/hosting/real/clients/driver_machine.hpp"
 
 #include "sim/hosting/real/clients/client_program.hpp"
+#include "sim/hosting/real/container/node_options.hpp"
 #include "sim/hosting/real/machine_settings.hpp"
 #include "sim/hosting/real/supervisor/supervisor.hpp"
 

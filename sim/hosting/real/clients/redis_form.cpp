@@ -144,7 +144,7 @@ class RedisForm final : public RequestForm {
 
   [[nodiscard]] Exchange begin(Intent intent, const SystemRequest& request,
                                const Route& route) const override {
-    return {.request = std::string(route.asking ? kAsking : "") + command(placeholders_of(request)),
+    return {.request = prelude(route) + command(placeholders_of(request)),
             .receive = [this, intent, route, received = std::string()](std::string_view data,
                                                                        StreamState state) mutable {
               received += data;
@@ -157,7 +157,7 @@ class RedisForm final : public RequestForm {
     std::string bytes;
     for (const Invocation& each : invocations) bytes += form_of(each).command(each.values);
     if (invocations.size() > 1) bytes = "*1\r\n$5\r\nMULTI\r\n" + bytes + "*1\r\n$4\r\nEXEC\r\n";
-    return {.request = std::string(route.asking ? kAsking : "") + bytes,
+    return {.request = prelude(route) + bytes,
             .receive = [invocations, route, received = std::string()](std::string_view data,
                                                                       StreamState state) mutable {
               received += data;
@@ -168,6 +168,20 @@ class RedisForm final : public RequestForm {
  private:
   static const RedisForm& form_of(const Invocation& invocation) {
     return dynamic_cast<const RedisForm&>(*invocation.form);
+  }
+
+  // The commands that precede a request. If one fails, the reply to the request shows that.
+  [[nodiscard]] std::string prelude(const Route& route) const {
+    const std::vector<std::string>& auth = options().auth;
+    std::string out =
+        auth.empty() ? "" : '*' + std::to_string(auth.size() + 1) + "\r\n$4\r\nAUTH\r\n";
+    for (const std::string& word : auth)
+      out += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+    return route.asking ? out.append(kAsking) : out;
+  }
+  // False until their replies are complete.
+  [[nodiscard]] bool skip_prelude(Scan& scan, const Route& sent) const {
+    return (options().auth.empty() || scan.next()) && (!sent.asking || scan.next());
   }
 
   [[nodiscard]] std::string command(const Placeholders& values) const {
@@ -190,8 +204,7 @@ class RedisForm final : public RequestForm {
   [[nodiscard]] std::optional<Reply> read(Intent intent, const Route& sent,
                                           std::string_view received, StreamState state) const {
     Scan scan(received);
-    std::optional<Item> item = scan.next();
-    if (item && sent.asking) item = scan.next();
+    std::optional<Item> item = skip_prelude(scan, sent) ? scan.next() : std::nullopt;
     // MGET, HMGET and LRANGE wrap the value of one key in an array.
     if (item && intent == Intent::read && item->type == '*' && item->number == 1) {
       item = scan.next();
@@ -208,7 +221,8 @@ class RedisForm final : public RequestForm {
     const Intent intent = only_reads ? Intent::read : Intent::write;
     const std::size_t count = invocations.size() == 1 ? 1 : invocations.size() + 2;
     Scan scan(received);
-    if (sent.asking && !scan.next()) return unfinished(intent, scan, received.size(), state);
+    if (!form_of(invocations.front()).skip_prelude(scan, sent))
+      return unfinished(intent, scan, received.size(), state);
     std::vector<Whole> replies;
     while (replies.size() < count) {
       auto next = scan.next_whole();

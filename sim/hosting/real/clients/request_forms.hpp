@@ -54,6 +54,7 @@ struct FormOptions {
   bool has_quotes = false;  // Redis: a word in single quotes may contain spaces
   StatusSet not_owner{};
   std::vector<std::string> not_owner_errors{};  // Redis: the first words of errors
+  std::vector<std::string> auth{};  // Redis: the arguments of AUTH, which precedes each request
 };
 
 // Where a request is sent. Redirects change it.

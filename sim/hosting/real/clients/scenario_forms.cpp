@@ -44,6 +44,11 @@ tl::expected<FormOptions, std::string> form_options_of(const SystemOptions& opti
   auto headers = parse_headers(text_param(options, "headers"));
   if (!headers) return tl::unexpected("`headers` " + headers.error());
   out.headers = *std::move(headers);
+  for (const char* const param : {"redis_user", "redis_password"}) {
+    if (!text_param(options, param).empty()) out.auth.push_back(text_param(options, param));
+  }
+  if (!out.auth.empty() && text_param(options, "redis_password").empty())
+    return tl::unexpected(std::string("`redis-user` needs `redis-password`"));
   for (const StatusParam& param : kStatusParams) {
     const auto statuses = parse_statuses(text_param(options, param.name), param.fallback);
     if (!statuses) return tl::unexpected(as_written(param.name) + ' ' + statuses.error());
@@ -109,7 +114,7 @@ tl::expected<ScenarioForms, std::string> ScenarioForms::of(const SystemOptions& 
     }
   }
   if (const std::string& request = options.deployment.leader.request; !request.empty()) {
-    auto probe = RequestForm::parse(request, {.headers = shared->headers});
+    auto probe = RequestForm::parse(request, {.headers = shared->headers, .auth = shared->auth});
     if (!probe) return tl::unexpected("for `leader`, " + probe.error());
     out.leader = *std::move(probe);
   }
@@ -149,6 +154,10 @@ tl::expected<ScenarioForms, std::string> ScenarioForms::of(const SystemOptions& 
   if (text_param(options, "ready").empty() && !out.forms.empty()) {
     out.ready_port = out.forms.begin()->second->port();
   }
+  const auto is_http = [](const auto& each) { return each.second->is_http(); };
+  if (!shared->auth.empty() && !out.forms.empty() && std::ranges::all_of(out.forms, is_http))
+    return tl::unexpected(
+        std::string("`redis-password` is for Redis requests; HTTP has `headers`"));
   if (std::string unused = unused_http_param(options, out); !unused.empty()) {
     return tl::unexpected(std::move(unused));
   }

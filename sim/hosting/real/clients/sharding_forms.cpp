@@ -55,18 +55,25 @@ std::string on_node(std::string request, NodeId node) {
   return request;
 }
 
+// The nodes of the cluster, and what else they may be called.
+struct Known {
+  const Nodes& all;
+  const std::map<std::string, NodeId>& other_names;
+};
+
 // By their names or addresses.
-Nodes named_in(const std::string& text, const Nodes& nodes) {
+Nodes named_in(const std::string& text, const Known& nodes) {
   std::map<std::size_t, NodeId> by_place;
-  for (const NodeId node : nodes) {
-    for (const std::string& name : {to_name(node), ip_address_of(node)}) {
-      for (std::size_t at = text.find(name); at != std::string::npos;
-           at = text.find(name, at + 1)) {
-        if ((at == 0 || !is_digit(text[at - 1])) && !is_digit(text[at + name.size()]))
-          by_place[at] = node;
-      }
+  const auto find = [&](const std::string& name, NodeId node, bool (*continues)(char)) {
+    for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name, at + 1)) {
+      const bool begins = at == 0 || name.front() == ':' || !continues(text[at - 1]);
+      if (begins && !continues(text[at + name.size()])) by_place[at] = node;
     }
+  };
+  for (const NodeId node : nodes.all) {
+    for (const std::string& name : {to_name(node), ip_address_of(node)}) find(name, node, is_digit);
   }
+  for (const auto& [name, node] : nodes.other_names) find(name, node, is_name_char);
   Nodes out;
   for (const auto& [at, node] : by_place) {
     if (std::ranges::count(out, node) == 0) out.push_back(node);
@@ -89,15 +96,15 @@ Nodes numbered_in(const std::string& text, const Nodes& nodes) {
   return out;
 }
 
-Nodes nodes_in(const Json& part, const Nodes& nodes) {
+Nodes nodes_in(const Json& part, const Known& nodes) {
   const std::string text = part.is_string() ? part.get<std::string>() : part.dump();
   const Nodes named = named_in(text, nodes);
-  return named.empty() ? numbered_in(text, nodes) : named;
+  return named.empty() ? numbered_in(text, nodes.all) : named;
 }
 
 // The parts of an object that name nodes, and the lists that are empty, by their JSON pointers.
 // NOLINTNEXTLINE(misc-no-recursion): reject_deep_json limits the depth.
-void find_candidates(const Json& part, const Json::json_pointer& at, const Nodes& nodes,
+void find_candidates(const Json& part, const Json::json_pointer& at, const Known& nodes,
                      std::map<std::string, Nodes>& out) {
   if (part.is_object() && (at.empty() || at.back() != "owners")) {
     for (const auto& item : part.items())
@@ -125,7 +132,9 @@ tl::expected<ShardingForms, std::string> ShardingForms::of(const SystemOptions& 
       problem = '`' + name + "`: " + bare.error();
       return nullptr;
     }
-    auto form = RequestForm::parse(text, {.headers = shared.headers, .not_found = {}}).value();
+    auto form =
+        RequestForm::parse(text, {.headers = shared.headers, .not_found = {}, .auth = shared.auth})
+            .value();
     for (const std::string& each : (*bare)->placeholders()) {
       if (each == "key" && name == "owners") continue;
       problem = '`' + name + "` has {";
@@ -154,10 +163,11 @@ tl::expected<ShardingForms, std::string> ShardingForms::of(const SystemOptions& 
   return out;
 }
 
-tl::expected<std::vector<NodeId>, std::string> owners_in(const std::string& json,
-                                                         const std::string& pointer,
-                                                         const std::vector<NodeId>& nodes) {
+tl::expected<std::vector<NodeId>, std::string> owners_in(
+    const std::string& json, const std::string& pointer, const std::vector<NodeId>& all,
+    const std::map<std::string, NodeId>& other_names) {
   using sharding_forms::Json;
+  const sharding_forms::Known nodes{all, other_names};
   reject_deep_json(json, "the server");
   const Json reply = Json::parse(json, nullptr, false);
   const std::string subject = "the reply to `owners`, " + printable(excerpt(json, "`")) + ", ";

@@ -1,6 +1,7 @@
 // The requests by which a program shows ownership and repairs, and is told to leave.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <tl/expected.hpp>
@@ -26,6 +27,7 @@ struct ShardingForms {
 // The nodes that a reply to `owners` names, in its order. `json` is the reply, or the reply as a
 // JSON string. `pointer` may be empty. The error is a sentence.
 [[nodiscard]] tl::expected<std::vector<NodeId>, std::string> owners_in(
-    const std::string& json, const std::string& pointer, const std::vector<NodeId>& nodes);
+    const std::string& json, const std::string& pointer, const std::vector<NodeId>& all,
+    const std::map<std::string, NodeId>& other_names);
 
 }  // namespace rejoin::sim::real

@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "model/listing.hpp"
+#include "sim/hosting/real/container/variables.hpp"
 #include "sim/linux/filesystem/file_system.hpp"
 #include "sim/linux/filesystem/host_view.hpp"
 #include "sim/os/code_witness.hpp"
@@ -20,14 +21,14 @@
 
 namespace rejoin::sim::real {
 
-namespace config {
-namespace {
-
-std::string beside(const SystemOptions& options, const std::string& path) {
+std::string beside_scenario(const SystemOptions& options, const std::string& path) {
   return (std::filesystem::path(options.params.get<std::string>("folder")) / path)
       .lexically_normal()
       .string();
 }
+
+namespace config {
+namespace {
 
 // Follows links as the guest would, so that absolute ones stay inside. Empty: there is no such
 // file.
@@ -46,7 +47,7 @@ std::string within_root(const std::string& root, const std::string& path) {
 
 std::string template_of(const ConfigFile& file, const SystemOptions& options) {
   if (file.source.empty()) return file.text;
-  std::string text = os::read_or_empty(beside(options, file.source));
+  std::string text = os::read_or_empty(beside_scenario(options, file.source));
   if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);  // an editor's byte order mark
   return text;
 }
@@ -56,17 +57,17 @@ std::string template_of(const ConfigFile& file, const SystemOptions& options) {
 
 std::map<std::string, std::string> config_files(const PlaceholderScope& scope) {
   std::map<std::string, std::string> out;
-  for (const auto& [path, file] : scope.system.deployment.files) {
+  for (const auto& [path, file] : scope.system.deployment.container.files) {
     const std::string text = config::template_of(file, scope.system);
     if (!file.source.empty()) os::CodeWitness::note_text(file.source, text);
-    out[path] = fill_in(text, scope, true).value_or("");
+    out[path] = with_dotenv(fill_in(text, scope, true).value_or(""), scope.system);
   }
   return out;
 }
 
 std::string config_templates(const SystemOptions& options) {
   std::string out;
-  for (const auto& [path, file] : options.deployment.files) {
+  for (const auto& [path, file] : options.deployment.container.files) {
     out += config::template_of(file, options);
   }
   return out;
@@ -74,17 +75,33 @@ std::string config_templates(const SystemOptions& options) {
 
 std::map<std::string, std::string> mounted_directories(const SystemOptions& options) {
   std::map<std::string, std::string> out;
-  for (const auto& [path, host] : options.deployment.mounts) {
-    out[path] = canonical_host_path(config::beside(options, host));
+  for (const auto& [path, host] : options.deployment.container.mounts) {
+    out[path] = canonical_host_path(beside_scenario(options, host));
+  }
+  return out;
+}
+
+std::map<std::string, FileSystem::Volume> volumes_of(const SystemOptions& options) {
+  std::map<std::string, FileSystem::Volume> out;
+  for (const auto& [path, start] : options.deployment.container.volumes) {
+    const bool is_of_host = start != kEmptyVolume && start != kImageVolume;
+    out[path] = {.source = is_of_host ? canonical_host_path(beside_scenario(options, start)) : "",
+                 .shows_root = start == kImageVolume && !root_directory(options).empty()};
   }
   return out;
 }
 
 std::string host_path_of(const std::string& path, const SystemOptions& options) {
-  for (const auto& [mount, host] : mounted_directories(options)) {
-    if (is_at_or_below(path, mount)) return host + path.substr(mount.size());
+  std::map<std::string, std::string> places = mounted_directories(options);
+  for (const auto& [place, volume] : volumes_of(options)) {
+    if (!volume.shows_root) places[place] = volume.source;
   }
-  if (!is_at_or_below(path, kAppFolder)) {
+  // Of nested ones, the innermost comes last.
+  for (auto at = places.rbegin(); at != places.rend(); ++at) {
+    const auto& [place, host] = *at;
+    if (is_at_or_below(path, place)) return host.empty() ? "" : host + path.substr(place.size());
+  }
+  if (!is_at_or_below(path, kAppFolder) || !options.deployment.container.image.empty()) {
     const std::string root = root_directory(options);
     return root.empty() ? path : config::within_root(root, path);
   }
@@ -94,7 +111,7 @@ std::string host_path_of(const std::string& path, const SystemOptions& options) 
 std::string root_directory(const SystemOptions& options) {
   const auto& given = options.params.get<std::string>("root");
   if (given == "none") return {};
-  const std::string root = canonical_host_path(config::beside(options, given));
+  const std::string root = canonical_host_path(beside_scenario(options, given));
   return root == "/" ? "" : root;
 }
 
@@ -109,8 +126,7 @@ std::string problem_of_root(const SystemOptions& options) {
   std::error_code error;
   if (std::filesystem::is_empty(root, error)) return "`root`: " + root + " is empty";
   if (std::filesystem::exists(root + "/oci-layout", error)) {
-    return "`root`: " + root +
-           " holds the layers of an image; unpack the output of `docker export` instead";
+    return "`root`: " + root + " holds the layers of an image; name it as `image` instead";
   }
   return {};
 }
@@ -118,22 +134,29 @@ std::string problem_of_root(const SystemOptions& options) {
 std::string problem_of_files(const SystemOptions& options) {
   std::error_code error;
   for (const auto& [path, host] : mounted_directories(options)) {
-    if (!std::filesystem::is_directory(host, error))
-      return "`mounts`: there is no directory " + host;
+    if (!std::filesystem::exists(host, error))
+      return "`mounts`: there is no directory or file " + host;
+    if (options.deployment.container.volumes.contains(path))
+      return "`mounts`: " + path + " is among the `volumes` too";
+  }
+  for (const auto& [path, volume] : volumes_of(options)) {
+    if (volume.source.empty() || std::filesystem::exists(volume.source, error)) continue;
+    return "`volumes`: there is no directory or file " + volume.source +
+           "; `empty` stands for a volume that starts empty";
   }
   const std::vector<NodeId> nodes = {NodeId(1)};
   const PlaceholderScope scope{nodes.front(), nodes, options};
-  for (const auto& [path, file] : options.deployment.files) {
+  for (const auto& [path, file] : options.deployment.container.files) {
     const auto is_below = [above = path + '/'](const auto& each) {
       return each.first.starts_with(above);
     };
     if (path == kDataFolder || std::filesystem::is_directory(host_path_of(path, options), error) ||
-        std::ranges::any_of(options.deployment.files, is_below) ||
-        std::ranges::any_of(options.deployment.mounts, is_below)) {
+        std::ranges::any_of(options.deployment.container.files, is_below) ||
+        std::ranges::any_of(options.deployment.container.mounts, is_below)) {
       return "`files`: " + path + " is a directory";
     }
     if (file.source.empty()) continue;
-    const std::string source = config::beside(options, file.source);
+    const std::string source = beside_scenario(options, file.source);
     if (!std::filesystem::is_regular_file(source, error))
       return "`files`: there is no template " + source;
     const std::string text = config::template_of(file, options);

@@ -45,10 +45,11 @@ void LeaderWatch::ask() {
 void LeaderWatch::conclude(std::uint64_t round, bool has_succeeded, std::string_view output) {
   if (round != round_ || !node_.has_programs()) return;
   is_answered_ = true;
-  supervisor_.note_probe((has_succeeded ? "succeeded" : "failed") +
-                         (output.empty() ? ""
-                                         : " with the output:\n" +
-                                               Errand{.output = std::string(output)}.last_lines()));
+  supervisor_.note_probe(
+      (has_succeeded ? "succeeded" : "failed") +
+      (output.empty()
+           ? ""
+           : " with the output:\n" + Errand{.output = node_.mask()(output)}.last_lines()));
   node_.machine().show_leading(has_succeeded && has_pattern(output, probe_.matches));
 }
 

@@ -27,6 +27,7 @@ constexpr Duration kFirstStartMax = 5min;  // for one command, unless `listens-w
 constexpr Duration kShutdownMax = 90s;
 constexpr Duration kShutdownAfterStepMax = 5s;
 constexpr int kLooksBeforeHaltMax = 500;
+constexpr std::uint64_t kNoStep = UINT64_MAX;
 
 int signal_named(const std::string& name) {
   static const std::map<std::string, int> kSignals = {
@@ -45,6 +46,19 @@ bool is_orderly(int status, int signal) {
   if (WIFSIGNALED(status)) return asks_to_end(WTERMSIG(status));
   const int code = WEXITSTATUS(status);
   return code == 0 || asks_to_end(code - 128) || (signal == SIGQUIT && code == 2);
+}
+
+// Where the first word that is no assignment begins and ends.
+std::pair<std::size_t, std::size_t> place_of_executable(const std::string& command) {
+  std::size_t begin = 0;
+  for (std::size_t end = 0; end < command.size();) {
+    end = std::min(command.find(' ', end + 1), command.size());
+    const auto words = split_words(command.substr(begin, end - begin));
+    if (!words) continue;  // within quotes
+    if (!words->empty() && !is_assignment(words->front())) return {begin, end};
+    begin = end + 1;
+  }
+  return {0, command.size()};
 }
 
 // Configuration files, which the disk does not hold, stay.
@@ -74,6 +88,10 @@ std::map<std::string, std::string> process_commands(const SystemOptions& options
 void Supervisor::launch(std::function<void(bool)> launched) {
   if (stops_ != 0) return;
   launched_ = std::move(launched);
+  order_.await_turn([this] { begin(); });
+}
+
+void Supervisor::begin() {
   FileSystem& files = node_.os().files();
   if (node_.options().deployment.first_start.empty() ||
       files.child(files.root(), supervising::kPreparedMarker) != nullptr) {
@@ -133,6 +151,7 @@ std::map<std::string, std::string> Supervisor::commands() const {
   const NodeId self = node_.machine().node();
   const auto& peers =
       options.role.empty() ? node_.machine().nodes() : options.roles.at(options.role);
+  if (order_.has_completed()) return {};
   std::map<std::string, std::string> out = process_commands(options, self == peers.front());
   for (auto& [name, command] : out) {
     const auto installed = node_.cluster().installed.find({self, name});
@@ -147,6 +166,7 @@ void Supervisor::start_services() {
   for (const auto& [name, command] : commands()) {
     if (!start(name)) return;
   }
+  order_.on_started();
   launched_(false);
   for (const EarlySignal& each : std::exchange(early_signals_, {}))
     (void)signal(each.process, each.signal, each.step);
@@ -161,6 +181,7 @@ bool Supervisor::start(const std::string& name) {
   const auto pid = node_.os().spawn(node_.command_of(commands().at(name)));
   if (!pid) node_.on_failure({"not-started", pid.error()});
   services_[name] = {.pid = pid.value_or(0)};
+  restarts_[name].on_start(Duration(node_.now()));
   return pid.has_value();
 }
 
@@ -173,6 +194,7 @@ void Supervisor::forget() {
     errand->is_over = true;
   }
   services_.clear();
+  restarts_.clear();
   early_signals_.clear();
   setup_problem_.clear();
   leading_group_ = stops_ = looks_before_halt_ = 0;
@@ -217,6 +239,7 @@ void Supervisor::halt_when_idle() {
 }
 
 void Supervisor::on_service_exit(const std::string& name, int status) {
+  if (status == 0 && node_.options().deployment.is_one_shot) return on_completed(name);
   Service& service = services_.at(name);
   std::vector<Signal>& signals = service.signals;
   const int fatal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
@@ -234,6 +257,7 @@ void Supervisor::on_service_exit(const std::string& name, int status) {
   const bool is_doubtful = is_timely && WIFEXITED(status) && WEXITSTATUS(status) == 1;
   if (!died_of_signal && !is_doubtful &&
       !(is_asked && supervising::is_orderly(status, cause->number))) {
+    if (!is_timely && restart_by_policy(name, status)) return;
     return node_.on_server_exit(name == kMainProcess ? "" : name, status);
   }
   if (is_doubtful || (status == 0 && !is_timely)) {
@@ -247,6 +271,58 @@ void Supervisor::on_service_exit(const std::string& name, int status) {
     signal_group(services_.at(name).pid, rest);
     await_group(name);
   });
+}
+
+void Supervisor::on_completed(const std::string& name) {
+  node_.after(0ns, [this, group = services_.at(name).pid] { signal_group(group, SIGKILL); });
+  restarts_.erase(name);
+  services_.erase(services_.find(name));
+  if (services_.empty()) order_.on_completed();
+}
+
+bool Supervisor::restart_by_policy(const std::string& name, int status) {
+  const RestartPolicy policy =
+      node_.options().deployment.container.restart.value_or(RestartPolicy::never);
+  if (policy == RestartPolicy::never || (policy == RestartPolicy::on_failure && status == 0))
+    return false;
+  Restarts& restarts = restarts_.at(name);
+  const Restarts::Exit exit{.now = Duration(node_.now()),
+                            .was_ready = readiness_() == Stage::ready,
+                            .is_disturbed = node_.cluster().is_disturbed()};
+  if (!node_.may_restart_after(status, restarts.has_served(exit.now, exit.was_ready))) return false;
+  const Duration backoff = restarts.on_exit(exit);
+  const Duration limit =
+      std::max(node_.options().params.get<Duration>("listens_within"), Restarts::kLoopMax);
+  if (restarts.failing_for(exit.now) > limit) {
+    node_.machine().log_line({"rejoin: it has kept exiting for " + rejoin::to_text(limit) +
+                                  " without a fault, so `restart` does not help",
+                              logged::Remark{}});
+    return false;
+  }
+  warn("process-restarted",
+       "the process `" + name + "` ended with " + ending_of(status) + ", and was restarted");
+  // As in a container, its children end with it.
+  services_.at(name).signals = {{SIGKILL, supervising::kNoStep, kNever}};
+  node_.after(0ns, [this, name] {
+    signal_group(services_.at(name).pid, SIGKILL);
+    await_group(name);
+  });
+  node_.after(backoff, [this, name] {
+    services_.at(name).signals.front().is_over = true;
+    restart_if_due(name);
+  });
+  return true;
+}
+
+bool Supervisor::is_restarting() const {
+  return std::ranges::any_of(restarts_, [this](const auto& each) {
+    return each.second.is_on_trial(Duration(node_.now()));
+  });
+}
+
+std::string Supervisor::setup_problem() const {
+  if (setup_problem_.empty()) return order_.problem();
+  return "`first-start` on " + to_name(node_.machine().node()) + ": " + setup_problem_;
 }
 
 void Supervisor::await_group(const std::string& name) {
@@ -314,7 +390,7 @@ bool Supervisor::is_interfered_with() const {
 }
 
 Operable::Stage Supervisor::stage() const {
-  if (stops_ == 0) return readiness_();
+  if (stops_ == 0) return std::min(readiness_(), order_.stage_max());
   const auto runs = [](const auto& each) { return each.second.pid != 0; };
   return std::ranges::any_of(services_, runs) ? Stage::stopping : Stage::stopped;
 }
@@ -334,8 +410,9 @@ void Supervisor::leave(const std::shared_ptr<Errand>& errand) {
 
 void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done) {
   errand->pattern = node_.pattern_of(errand->pattern);
+  errand->mask = node_.mask();
   const auto output = std::make_shared<Lines>(node_.os(), [this, errand](std::string_view line) {
-    if (!errand->is_quiet) node_.machine().log(line);
+    if (!errand->is_quiet) node_.log_output(line);
     node_.watch_for_reports(line);
     if (errand->hint.empty()) errand->hint = date_hint_of_line(line, node_.options());
     std::string& all = errand->output;
@@ -421,13 +498,9 @@ void Supervisor::install(const std::string& process, const std::string& program)
   const bool is_executable = split_words(program).value_or(std::vector<std::string>()).size() == 1;
   for (const auto& [name, command] : commands()) {
     if (!process.empty() && name != process) continue;
-    // The executable ends at the first space after which the text so far is one whole word.
-    std::size_t end = command.find(' ');
-    while (end != std::string::npos && !split_words(command.substr(0, end))) {
-      end = command.find(' ', end + 1);
-    }
+    const auto [begin, end] = supervising::place_of_executable(command);
     node_.cluster().installed[{node_.machine().node(), name}] =
-        program + (is_executable ? command.substr(std::min(end, command.size())) : "");
+        is_executable ? std::string(command).replace(begin, end - begin, program) : program;
   }
 }
 

@@ -2,7 +2,8 @@
 // what an operator asks for.
 //
 // Invariants:
-// 1. A named process that ends is a failure of the node, unless an operator's signal explains it.
+// 1. A named process that ends is a failure of the node, unless an operator's signal explains it,
+//    its role is one-shot, or its `restart` policy covers the exit.
 //    A clean exit is a departure if the node was told to leave, or if the timeline waits for it.
 // 2. `first-start` is atomic: it counts as done only when all that it wrote is durable, and each
 //    attempt begins with an empty data directory.
@@ -18,6 +19,8 @@
 
 #include <vector>
 #include "sim/hosting/real/guest_node.hpp"
+#include "sim/hosting/real/supervisor/restarts.hpp"
+#include "sim/hosting/real/supervisor/start_order.hpp"
 #include "sim/kernel/operable.hpp"
 
 namespace rejoin::sim::real {
@@ -52,7 +55,8 @@ class Supervisor final : public Operable {
   void note_leading(int group) { leading_group_ = group; }
 
   [[nodiscard]] Stage stage() const override;
-  [[nodiscard]] std::string setup_problem() const override { return setup_problem_; }
+  [[nodiscard]] std::string setup_problem() const override;
+  [[nodiscard]] bool is_restarting() const override;
   [[nodiscard]] std::string last_probe() const override { return last_probe_; }
   void run(const std::shared_ptr<Errand>& errand) override;
   void abort(const std::shared_ptr<Errand>& errand) override;
@@ -88,6 +92,7 @@ class Supervisor final : public Operable {
     std::function<void()> done;
   };
 
+  void begin();
   void prepare_disk(std::size_t command);
   void finish_preparing();
   void start_services();
@@ -95,6 +100,9 @@ class Supervisor final : public Operable {
   [[nodiscard]] bool start(const std::string& name);
   [[nodiscard]] std::map<std::string, std::string> commands() const;
   void on_service_exit(const std::string& name, int status);
+  void on_completed(const std::string& name);
+  // False if the policy does not cover the exit.
+  [[nodiscard]] bool restart_by_policy(const std::string& name, int status);
   [[nodiscard]] bool may_depart() const;
   void on_departure(const std::string& name);
   void halt_when_idle();
@@ -108,7 +116,9 @@ class Supervisor final : public Operable {
   const std::function<Stage()> readiness_;
   const Request send_leave_;
   std::function<void(bool)> launched_;
+  StartOrder order_{node_, *this, [this] { return readiness_() == Stage::ready; }};
   std::map<std::string, Service> services_;
+  std::map<std::string, Restarts> restarts_;
   std::vector<EarlySignal> early_signals_;
   std::map<int, Running> errands_;               // by process id
   std::vector<std::shared_ptr<Errand>> queued_;  // not started yet

@@ -35,11 +35,15 @@ Nanoseconds ControlBlock::now() const {
 }
 
 void ControlBlock::emit(const tcp::Segment& segment, bool is_fresh) {
-  tcp_.send({binding.local, remote}, segment, is_fresh);
+  tcp_.send({binding.local, remote}, peer, segment, is_fresh);
 }
 
 Tcp::Tcp(Linux& os, Network& network, std::uint64_t entropy)
-    : os_(os), network_(network), entropy_(entropy), port_cursor_(mix(entropy, 0) >> 32U) {}
+    : os_(os),
+      network_(network),
+      entropy_(entropy),
+      port_cursor_(mix(entropy, 0) >> 32U),
+      ports_(network.lan().ephemeral_ports(network.self())) {}
 
 std::shared_ptr<Socket> Tcp::make_socket(int family) {
   return std::make_shared<TcpSocket>(os_, std::make_shared<ControlBlock>(*this, family));
@@ -63,6 +67,7 @@ long Tcp::listen(TcpSocket& socket, PortBinding& binding) {
   if (ports_.conflicts(binding)) return -EADDRINUSE;
   binding.is_listening = true;
   listeners_.push_back(&socket);
+  network_.lan().note_bound(network_.self(), IPPROTO_TCP, binding);
   return 0;
 }
 
@@ -100,6 +105,23 @@ TcpSocket* Tcp::listener_at(const Endpoint& at, const Endpoint& from) const {
     }
   }
   return best;
+}
+
+std::optional<Endpoint> Tcp::entrance(std::uint16_t port, bool is_ipv6) const {
+  const Lan::Host& self = network_.lan().host(network_.self());
+  std::vector<IpAddress> hosts;
+  if (self.shares_localhost) hosts.push_back(is_ipv6 ? kLoopbackSix : kLoopback);
+  hosts.push_back(is_ipv6 ? six_of(network_.self()) : host_of(network_.self()));
+  if (self.address) hosts.push_back(*self.address);
+  for (const TcpSocket* const each : listeners_) {
+    const IpAddress& bound = each->binding().local.host;
+    if (self.shares_localhost && bound.is_loopback()) hosts.push_back(bound);
+  }
+  for (const IpAddress& host : hosts) {
+    const Endpoint from{.host = host.is_loopback() ? host : IpAddress{}};
+    if (listener_at({host, port}, from) != nullptr) return Endpoint{host, port};
+  }
+  return std::nullopt;
 }
 
 std::string Tcp::open_ports() const {
@@ -164,10 +186,9 @@ bool Tcp::claim(const Key& key) {
 }
 
 bool Tcp::choose_port(ControlBlock& block) {
-  constexpr unsigned kCount = kLastEphemeralPort - kFirstEphemeralPort + 1;
   Endpoint local = block.binding.local;
-  for (unsigned tries = 0; tries < kCount; ++tries) {
-    local.port = static_cast<std::uint16_t>(kFirstEphemeralPort + ++port_cursor_ % kCount);
+  for (unsigned tries = 0; tries < ports_.ephemeral().count; ++tries) {
+    local.port = ports_.ephemeral().at(++port_cursor_);
     const auto has_port = [&](const PortBinding* each) { return each->local.port == local.port; };
     if (local == block.remote || std::any_of(bound_.begin(), bound_.end(), has_port)) continue;
     if (!claim({local, block.remote})) continue;
@@ -196,37 +217,40 @@ long Tcp::connect(ControlBlock& block) {
     update(other);
   }
   insert(block);
-  block.connect(initial_sequence(), is_near(block.remote.host));
+  block.peer = network_.next_hop(IPPROTO_TCP, block.remote);
+  block.is_connecting_ = !block.client;
+  block.connect(initial_sequence(), block.peer.is_none());
   commit(block);
   return 0;
 }
 
-void Tcp::on_syn(TcpSocket& listener, const Key& key, const tcp::Segment& syn) {
+void Tcp::on_syn(TcpSocket& listener, const Key& key, NodeId peer, const tcp::Segment& syn) {
   if (syn.hop_limit < listener.settings().hop_limit_min) return;
   if (listener.is_full()) return;  // the peer tries again (listen(2))
   const auto block = std::make_shared<ControlBlock>(*this, listener.family());
   block->settings = listener.settings();
   block->binding = {.local = key.first, .sharing = listener.binding().sharing};
   block->remote = key.second;
+  block->peer = peer;
   block->listener_ = &listener;
   insert(*block);
-  block->accept(initial_sequence(), is_near(key.second.host), syn);
+  block->accept(initial_sequence(), peer.is_none(), syn);
   update(*block);
 }
 
 // ---- Segments ------------------------------------------------------------------------------
 
-void Tcp::send(const Key& key, const tcp::Segment& segment, bool is_fresh) {
+void Tcp::send(const Key& key, NodeId peer, const tcp::Segment& segment, bool is_fresh) {
   if (network_.is_silent()) return;
   IpPacket packet{.protocol = IPPROTO_TCP,
                   .from = key.first,
                   .to = key.second,
                   .payload = tcp::encode(segment)};
-  if (is_near(key.second.host)) {
+  if (peer.is_none()) {
     capture_packet(packet);
     return near_packets_.push_back(std::move(packet));
   }
-  network_.send(std::move(packet), tcp::name_of(segment, key.second.port, is_fresh));
+  network_.send_to(peer, packet, tcp::name_of(segment, key.second.port, is_fresh));
 }
 
 void Tcp::on_packet(const IpPacket& packet) {
@@ -250,10 +274,12 @@ void Tcp::deliver(const IpPacket& packet) {
     update(block);
     if (!is_reopened) return;
   }
+  const NodeId peer =
+      packet.from.host.is_loopback() ? packet.sender : network_.next_hop(IPPROTO_TCP, packet.from);
   if (TcpSocket* const listener = is_syn ? listener_at(packet.to, packet.from) : nullptr) {
-    on_syn(*listener, key, *segment);
+    on_syn(*listener, key, peer, *segment);
   } else if (!segment->has(Segment::kReset)) {
-    send(key, tcp::reset_for(*segment), false);
+    send(key, peer, tcp::reset_for(*segment), false);
   }
 }
 
@@ -262,7 +288,7 @@ std::uint64_t Tcp::reset_connections(NodeId peer) {
   for (auto at = connections_.begin(); at != connections_.end();) {
     ControlBlock& block = *(at++)->second;
     if (block.is_opening() || block.binding.is_time_wait) continue;
-    if (network_.node_at(block.remote.host) != peer) continue;
+    if (block.peer != peer && network_.node_at(block.remote.host) != peer) continue;
     block.drop(block.state() == tcp::State::close_wait ? EPIPE : ECONNRESET);
     update(block);
     ++count;
@@ -283,6 +309,8 @@ void Tcp::commit(ControlBlock& block) {
 void Tcp::update(ControlBlock& block) {
   if (!std::exchange(block.is_changed_, true)) changed_.push_back(block.shared_from_this());
   const bool is_closed = block.state() == tcp::State::closed;
+  if (!block.is_opening() && std::exchange(block.is_connecting_, false) && !is_closed)
+    network_.note_attempt(block.remote, true);
   if (block.listener_ != nullptr && !block.is_opening()) {
     TcpSocket& listener = *std::exchange(block.listener_, nullptr);
     if (!is_closed) listener.on_connection(block.shared_from_this());

@@ -11,6 +11,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -41,6 +42,7 @@ class ControlBlock final : public tcp::Connection,
   const int family;
   PortBinding binding{};
   Endpoint remote{};
+  NodeId peer{};  // the machine of `remote`; none if both ends are on this one
   std::uint64_t inode = 0;
   TcpOwner* owner = nullptr;
   std::unique_ptr<TcpOwner> client{};  // the owner, if that has no other place to live
@@ -52,6 +54,7 @@ class ControlBlock final : public tcp::Connection,
 
   Tcp& tcp_;
   TcpSocket* listener_ = nullptr;  // until the handshake ends
+  bool is_connecting_ = false;     // a program's connect(2), until the handshake ends
   bool is_in_table_ = false;
   bool is_changed_ = false;
   std::uint64_t alarm_ = 0;
@@ -66,9 +69,9 @@ class Tcp {
   [[nodiscard]] std::shared_ptr<Socket> make_socket(int family);
   void on_packet(const IpPacket& packet);
   [[nodiscard]] std::vector<SocketListing> sockets() const;
-  [[nodiscard]] bool is_listening(const Endpoint& at) const {
-    return listener_at(at, {}) != nullptr;
-  }
+  // Where the simulator's clients reach a listener on that port, if they can. They run on the same
+  // host as a machine that shares localhost.
+  [[nodiscard]] std::optional<Endpoint> entrance(std::uint16_t port, bool is_ipv6 = false) const;
   // `8080, 9000`, or `none`.
   [[nodiscard]] std::string open_ports() const;
   // Ends the connections to a node as a reset would, and returns their number. Their sockets learn
@@ -95,9 +98,9 @@ class Tcp {
   [[nodiscard]] bool claim(const Key& key);
   [[nodiscard]] bool choose_port(ControlBlock& block);
   [[nodiscard]] tcp::Sequence initial_sequence();
-  void send(const Key& key, const tcp::Segment& segment, bool is_fresh);
+  void send(const Key& key, NodeId peer, const tcp::Segment& segment, bool is_fresh);
   void deliver(const IpPacket& packet);
-  void on_syn(TcpSocket& listener, const Key& key, const tcp::Segment& syn);
+  void on_syn(TcpSocket& listener, const Key& key, NodeId peer, const tcp::Segment& syn);
   void insert(ControlBlock& block);
   void update(ControlBlock& block);
   void flush();

@@ -140,6 +140,7 @@ void TcpSocket::stop_listening() {
 long TcpSocket::start_connecting(const SocketAddress& address) {
   const auto remote = parse_peer_address(address);
   if (!remote) return remote.error();
+  os_.network().note_attempt(*remote, false);
   const auto source = os_.network().source_for(remote->host, binding_.local.host);
   const bool is_self = os_.network().is_self(remote->host);
   if (!source || (options_.device == kLoopbackInterface && !is_self)) return -ENETUNREACH;

@@ -14,6 +14,7 @@ extern const Form<Schedule> kClusterForm;
 extern const Form<Schedule> kRaftForm;
 extern const Form<InitialLog> kInitialLogForm;
 extern const Form<Deployment> kDeploymentForm;
+extern const Form<NodeVariant> kNodeVariantForm;
 extern const Form<ConfigFile> kConfigFileForm;
 extern const Form<LeaderProbe> kLeaderProbeForm;
 extern const Form<Schedule> kNetworkForm;
@@ -36,6 +37,15 @@ void follow_detector(ReadContext& in, const Tree& membership);
 
 [[nodiscard]] std::string read_command(ReadContext& in, const Tree& value, std::string_view name);
 void check_settings(ReadContext& in);
+
+// Appends the keys that a role and its single nodes have in common.
+[[nodiscard]] Form<Deployment> with_container_keys(Form<Deployment> form);
+// Gives the system that is being read the settings that only its `per-node` has.
+void declare_settings(ReadContext& in, const Tree& variants);
+void read_variants(ReadContext& in, const Tree& variants, Deployment& out);
+[[nodiscard]] Tree variants_tree(const Deployment& deployment);
+// After all systems have been read.
+void check_containers(ReadContext& in, const Mark& mark);
 
 [[nodiscard]] NetworkOptions::End read_end(ReadContext& in, const Tree& value,
                                            std::string_view name);

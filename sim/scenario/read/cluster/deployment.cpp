@@ -10,30 +10,6 @@
 #include "sim/scenario/read/write.hpp"
 
 namespace rejoin::sim {
-namespace deployment_keys {
-namespace {
-
-Tree text_tree(const std::string& text) {
-  Tree out = make_scalar(text);
-  out.quoted = true;
-  return text.empty() ? Tree() : out;
-}
-
-template <auto Member, class T>
-Tree text_of(const T& value) {
-  return text_tree(value.*Member);
-}
-
-template <auto Member>
-Tree texts_by_name(const Deployment& deployment) {
-  Tree out = make_map({});
-  for (const auto& [name, text] : deployment.*Member)
-    out.entries.push_back({name, {}, text_tree(text)});
-  return out;
-}
-
-}  // namespace
-}  // namespace deployment_keys
 
 namespace {
 
@@ -46,43 +22,6 @@ void read_processes(ReadContext& in, const Tree& map, Deployment& out) {
     }
     out.processes[entry.key] = read_command(in, entry.value, entry.key);
   }
-}
-
-void read_files(ReadContext& in, const Tree& map, Deployment& out) {
-  if (!want_map(in, map, "files")) return;
-  for (const Entry& entry : map.entries) {
-    if (is_ignored(entry.key)) continue;
-    if (!entry.key.starts_with('/') || entry.key.ends_with('/')) {
-      in.problems.add(entry.mark, "`" + entry.key + "` is not the absolute path of a file");
-    }
-    ConfigFile& file = out.files[entry.key];
-    if (entry.value.is_map()) read_form(in, entry.value, "a file", kConfigFileForm, file);
-    if (file.source.empty() == file.text.empty()) {
-      wrong(in, entry.value, entry.key, "either { template: FILE } or { text: TEXT }");
-    }
-    const std::vector<NodeId> nodes = {NodeId(1)};
-    const auto filled =
-        fill_in(file.text, {nodes.front(), nodes, in.schedule.cluster.system}, true);
-    if (!filled) in.problems.add(mark_of(entry.value, "text", entry.mark), filled.error());
-  }
-}
-
-void read_mounts(ReadContext& in, const Tree& value, Deployment& out) {
-  const auto add = [&](std::string path, const Mark& mark, const Tree& host) {
-    while (path.ends_with('/')) path.pop_back();
-    if (!path.starts_with('/') || path == "/app" || path == "/data") {
-      in.problems.add(mark,
-                      "a mount needs an absolute path on the node, other than /, /app and /data",
-                      path.empty() ? "`root: DIR` runs the node from another root directory"
-                                   : "such as `mounts: { /opt/env: ../env }`");
-    }
-    out.mounts[path] = read_as<std::string>(in, host, "mounts", ParamType::text).value_or("");
-  };
-  for (const Entry& entry : value.entries) {
-    if (!is_ignored(entry.key)) add(entry.key, entry.mark, entry.value);
-  }
-  if (value.is_map()) return;
-  for (const Tree& item : one_or_many(value)) add(item.text, item.mark, item);
 }
 
 void read_leader(ReadContext& in, const Tree& value, Deployment& deployment) {
@@ -119,23 +58,10 @@ void read_leader(ReadContext& in, const Tree& value, Deployment& deployment) {
 
 }  // namespace
 
-const Form<Deployment> kDeploymentForm = {
+const Form<Deployment> kDeploymentForm = with_container_keys({
     {"processes", "named-texts",
      "Commands by name, which run side by side, instead of `program` or beside it",
-     by<read_processes>, deployment_keys::texts_by_name<&Deployment::processes>},
-    {"files", "files", "Files that each node has from the start, by their absolute paths",
-     by<read_files>,
-     [](const Deployment& deployment) {
-       Tree out = make_map({});
-       for (const auto& [path, file] : deployment.files) {
-         out.entries.push_back({path, {}, write_form(kConfigFileForm, file)});
-       }
-       return out;
-     }},
-    {"mounts", "mounts",
-     "Host directories that nodes can read, such as a conda environment: a list of absolute paths, "
-     "or a map from the path on the node to that on the host",
-     by<read_mounts>, deployment_keys::texts_by_name<&Deployment::mounts>},
+     by<read_processes>, as_text<&Deployment::processes>},
     {"first-start", "strings",
      "Commands that prepare each empty disk before the processes start. After a failure, {data} is "
      "emptied and they are repeated; failing for `listens-within` is a setup error",
@@ -144,13 +70,7 @@ const Form<Deployment> kDeploymentForm = {
          out.first_start.push_back(read_command(in, item, "first-start"));
        }
      },
-     [](const Deployment& deployment) {
-       Tree out = make_list({});
-       for (const std::string& command : deployment.first_start) {
-         out.items.push_back(deployment_keys::text_tree(command));
-       }
-       return out;
-     }},
+     as_text<&Deployment::first_start>},
     {"leader", "leader-probe",
      "How to tell whether a node leads: a request such as GET :8008/primary, a command, or a map. "
      "Of several leaders, `leader` is the newest",
@@ -162,33 +82,31 @@ const Form<Deployment> kDeploymentForm = {
      [](ReadContext& in, const Entry& entry, Deployment& out) {
        out.driver = read_command(in, entry.value, "driver");
      },
-     deployment_keys::text_of<&Deployment::driver, Deployment>},
-};
-
-const Form<ConfigFile> kConfigFileForm = {
-    {"template", "string", "A file beside the scenario, whose placeholders are filled in",
-     into<&ConfigFile::source>, deployment_keys::text_of<&ConfigFile::source, ConfigFile>},
-    {"text", "string", "The content, with placeholders", into<&ConfigFile::text>,
-     deployment_keys::text_of<&ConfigFile::text, ConfigFile>},
-};
+     as_text<&Deployment::driver>},
+    {"dotenv", "string",
+     "A file of NAME=value lines, from which {env:NAME} is filled in when a process starts",
+     into<&Deployment::dotenv>, as_text<&Deployment::dotenv>},
+    {"per-node", "per-node", "How single nodes differ, by their names", by<read_variants>,
+     variants_tree},
+});
 
 const Form<LeaderProbe> kLeaderProbeForm = {
     {"request", "string", "An HTTP or Redis request that succeeds on the leader",
-     into<&LeaderProbe::request>, deployment_keys::text_of<&LeaderProbe::request, LeaderProbe>},
+     into<&LeaderProbe::request>, as_text<&LeaderProbe::request>},
     {"run", "string", "A command that succeeds on the leader",
      [](ReadContext& in, const Entry& entry, LeaderProbe& out) {
        out.command = read_command(in, entry.value, "run");
      },
-     deployment_keys::text_of<&LeaderProbe::command, LeaderProbe>},
+     as_text<&LeaderProbe::command>},
     {"output", "string", "A pattern that the reply or the output must also contain",
-     into<&LeaderProbe::matches>, deployment_keys::text_of<&LeaderProbe::matches, LeaderProbe>},
+     into<&LeaderProbe::matches>, as_text<&LeaderProbe::matches>},
     member<&LeaderProbe::every>("every", "duration",
                                 "Time between two probes, within which each must succeed"),
     {"logged", "string", "A pattern of the line that a node logs when it starts to lead",
-     into<&LeaderProbe::logged>, deployment_keys::text_of<&LeaderProbe::logged, LeaderProbe>},
+     into<&LeaderProbe::logged>, as_text<&LeaderProbe::logged>},
     {"until", "string",
      "A pattern of the line that ends its leadership (default: another node logs `logged`)",
-     into<&LeaderProbe::until>, deployment_keys::text_of<&LeaderProbe::until, LeaderProbe>},
+     into<&LeaderProbe::until>, as_text<&LeaderProbe::until>},
 };
 
 // The settings and the roles have been read.

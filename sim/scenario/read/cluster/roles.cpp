@@ -88,6 +88,12 @@ std::vector<Tree> read_role_sizes(ReadContext& in, const Tree& roles, const Tree
                       "the role has more initial members than nodes");
       role.founders = 0;
     }
+    for (const char* const key : {"data", "serves"}) {
+      const Tree* const flag = entry.value.find(key);
+      if (!role.system.deployment.is_one_shot || flag == nullptr || flag->text == "false") continue;
+      in.problems.add(flag->mark, "a `one-shot` role neither holds data nor serves clients");
+    }
+    role.holds_data = role.holds_data && !role.system.deployment.is_one_shot;
     systems.push_back(
         role_keys::with_shared(flat_system(system, in.vocabulary), shared, role.holds_data));
   }
@@ -114,6 +120,8 @@ void check_roles(ReadContext& in, const Tree& roles, const std::vector<Tree>& sy
       in.problems.add(systems[i].mark, "`" + system.name + "` has no roles");
     } else if ((system.name == kProgramSystem) != (out.system.name == kProgramSystem)) {
       in.problems.add(systems[i].mark, "either all roles run unmodified programs, or none does");
+    } else if (system.deployment.is_one_shot && system.name != kProgramSystem) {
+      in.problems.add(systems[i].mark, "`one-shot` is for unmodified programs");
     } else if (!driver.empty() && driver != out.system.deployment.driver) {
       in.problems.add(mark_of(systems[i], "driver", systems[i].mark),
                       "clients have only one driver", "give it to the first role that serves");
@@ -164,7 +172,8 @@ void read_roles(ReadContext& in, const Tree& cluster, const Tree& roles) {
     if (roles.find(role.name)->find("serves") == nullptr) {
       role.serves = has_requests ? role_keys::has_requests(systems[i]) : role.holds_data;
     }
-    out.system = {.role = role.name, .roles = members};
+    role.serves = role.serves && !role.system.deployment.is_one_shot;
+    out.system = {.role = role.name, .roles = members, .deployment = role.system.deployment};
     if (systems[i].entries.empty()) {
       in.problems.add(mark_of(roles, role.name, roles.mark),
                       "the role `" + role.name + "` needs a program, a handler or a library",
@@ -212,6 +221,12 @@ const Form<Role> kRoleForm = {
      "Clients choose among its nodes (default: if it has requests or a driver, or if no role has, "
      "if it holds data)",
      into<&Role::serves>, from<&Role::serves>, kAlways},
+    {"one-shot", "flag",
+     "Its program runs to its end once, before the timeline; faults leave its nodes alone",
+     [](ReadContext& in, const Entry& entry, Role& out) {
+       read_into(in, entry, out.system.deployment.is_one_shot);
+     },
+     [](const Role& role) { return member_tree(role.system.deployment.is_one_shot); }},
 };
 
 void read_systems(ReadContext& in, const Tree& cluster) {
@@ -230,6 +245,7 @@ void read_systems(ReadContext& in, const Tree& cluster) {
     in.problems.add(mark_of(cluster, "hide-spares", cluster.mark),
                     "`hide-spares` applies only to external systems", "remove it");
   }
+  check_containers(in, mark_of(cluster, "roles", mark_of(cluster, "system", cluster.mark)));
   if (const Tree* const setup = cluster.find("setup")) read_setup(in, *setup);
 }
 

@@ -79,14 +79,10 @@ Tree as_function_lines(const Tree& value, const std::vector<std::string>& custom
 
 void read_system(ReadContext& in, const Tree& value) {
   Tree system = flat_system(value, in.vocabulary);
-  if (const Tree* const processes = system.find("processes")) {
-    // They need no command beside them, nor the name of their system.
-    const Tree none = make_scalar("none", processes->mark);
-    if (system.find(kProgramSystem) == nullptr) system.set(kProgramSystem, Tree());
-    system = flat_system(system, in.vocabulary);
-    if (system.entries.front().value.kind == Tree::Kind::null && !system.find("command")) {
-      system.entries.front() = {std::string(kProgramSystem), none.mark, none};
-    }
+  if (Tree* const program = system.find(kProgramSystem);
+      program != nullptr && program->kind == Tree::Kind::null && implies_program(system) &&
+      system.find("command") == nullptr) {
+    *program = make_scalar("none", program->mark);
   }
   const std::vector<std::string> known = names_of(in.vocabulary.systems);
   if (!system.is_map() || system.entries.empty() || is_pick(system)) {
@@ -150,6 +146,9 @@ void read_system(ReadContext& in, const Tree& value) {
       }
     }
   }
+  // Commands are checked as they are read, and may refer to these.
+  if (const Tree* const dotenv = deployment.find("dotenv")) out.deployment.dotenv = dotenv->text;
+  if (const Tree* const variants = deployment.find("per-node")) declare_settings(in, *variants);
   read_entries(in, deployment, "`program`", kDeploymentForm, out.deployment);
   read_sharding(in, sharding, out);
   deployment.entries.insert(deployment.entries.end(), sharding.entries.begin(),

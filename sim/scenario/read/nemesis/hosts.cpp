@@ -80,7 +80,8 @@ void add(const Selector& selector, const Schedule& schedule, Group& out) {
 }
 
 NodesHit hit_by(std::vector<Group> groups, bool sets, const Schedule& schedule) {
-  const std::uint32_t nodes = schedule.cluster.nodes;
+  const std::vector<NodeId> all = lasting_nodes(schedule.cluster);
+  const auto nodes = static_cast<std::uint32_t>(all.size());
   std::set<NodeId> named;
   std::uint32_t unnamed = 0;
   for (const Group& group : groups) {
@@ -90,8 +91,8 @@ NodesHit hit_by(std::vector<Group> groups, bool sets, const Schedule& schedule) 
   for (Group& group : groups) {
     if (!group.others) continue;
     // With drawn or roving ones elsewhere nobody can say who the others are, only how many.
-    for (std::uint32_t n = 1; n <= nodes && unnamed == 0; ++n) {
-      if (!named.contains(NodeId(n))) group.nodes.insert(NodeId(n));
+    for (const NodeId node : all) {
+      if (unnamed == 0 && !named.contains(node)) group.nodes.insert(node);
     }
     const auto taken = static_cast<std::uint32_t>(named.size()) + unnamed;
     if (unnamed != 0) group.roving += nodes > taken ? nodes - taken : 0;
@@ -121,16 +122,10 @@ Group group_of(const Tree& value, const Schedule& schedule) {
   return out;
 }
 
-std::vector<NodeId> everyone(const Schedule& schedule) {
-  std::vector<NodeId> out;
-  for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) out.emplace_back(n);
-  return out;
-}
-
 std::vector<NodeId> chosen(const Selector& selector, const std::vector<NodeId>& pool,
                            const Schedule& schedule, const DrawKey& key) {
   using Kind = Selector::Kind;
-  std::vector<NodeId> all = everyone(schedule);
+  std::vector<NodeId> all = lasting_nodes(schedule.cluster);
   const bool anyone = pool.size() == all.size();
   const std::size_t half = (all.size() - 1) / 2;
   switch (selector.kind) {

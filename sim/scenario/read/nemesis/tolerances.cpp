@@ -122,7 +122,7 @@ std::optional<Omission> why_impossible(const Entry& fault, const Schedule& sched
   const ClusterOptions& cluster = schedule.cluster;
   const bool is_builtin = capabilities_of(schedule).has_node_options;
   const std::uint32_t copies = is_builtin ? schedule.node.partitioning.replication : cluster.copies;
-  if (fault.value.find("groups") != nullptr && cluster.nodes == 1)
+  if (fault.value.find("groups") != nullptr && lasting_nodes(cluster).size() == 1)
     return Omission{inapplicable, "does-not-apply", "one node cannot be split",
                     "raise `cluster.nodes`"};
   if (fault.key == "scale-out" && replicas_of(schedule, false).empty())
@@ -149,7 +149,8 @@ void fit(Entry& fault, const Schedule& schedule) {
   if (fault.key == "scale-out") {
     for (const NodeId node : replicas_of(schedule, false)) choices.push_back(word(to_name(node)));
   }
-  for (std::uint32_t size = 1; fault.key == "split" && 2 * size <= schedule.cluster.nodes; ++size) {
+  const std::size_t nodes = lasting_nodes(schedule.cluster).size();
+  for (std::size_t size = 1; fault.key == "split" && 2 * size <= nodes; ++size) {
     choices.push_back(
         make_list({make_list({word("random(" + std::to_string(size) + ')')}, fault.mark),
                    make_list({word("others")}, fault.mark)},
@@ -189,7 +190,8 @@ void make_room_for(const Tree& classes, Schedule& schedule) {
   for (const Tree& name : one_or_many(classes)) {
     const bool grows = same_name(name.text, "scale-out");
     if (!hides_spares(cluster)) cluster.hides_spares = grows || same_name(name.text, "scale-in");
-    if (grows && cluster.roles.empty() && tolerating::replicas_of(schedule, false).empty())
+    if (grows && cluster.roles.empty() && cluster.system.deployment.per_node.empty() &&
+        tolerating::replicas_of(schedule, false).empty())
       cluster.founders = cluster.nodes++;
   }
 }
