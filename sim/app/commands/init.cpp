@@ -207,7 +207,7 @@ ExitStatus write_files(const Files& files, const std::string& directory,
 Action read_example_flag(Args& args) {
   const std::string name = args.text("--example");
   const std::vector<std::string> known = example_system_names();
-  args.forbid({"--lang", "--program", "--strategy"},
+  args.forbid({"--lang", "--program", "--node", "--procfile", "--compose", "--strategy"},
               "cannot be combined with --example, which copies an example");
   if (std::ranges::count(known, name) == 0) {
     args.fail(args.first_given({"--example"}) + ": there is no example `" + name + "`",
@@ -220,28 +220,21 @@ Action read_example_flag(Args& args) {
 }
 
 Flags declare_flags() {
-  return {Flag{"DIR", "",
-               "A new or empty directory; with --program, any directory (default: the current one)"}
-              .completed_by(complete_directories),
-          Flag{"--lang", "LANGUAGE", join_words(language_names(), "or"), language_names().front()}
-              .with_choices(language_names()),
-          Flag{"--strategy", "",
-               "Write a sync strategy for the built-in store instead, in python, go or cpp"},
-          Flag{"--program", "PROGRAM",
-               "Write only a scenario, for an existing server such as \"./server --port 8080\""}
-              .completed_by(complete_files),
-          Flag{"--consistency", "MODEL",
-               "With --program: the promise to check, linearizable or eventual", "linearizable"}
-              .with_choices({"linearizable", "eventual"}),
-          Flag{"--set", "PATH=VALUE",
-               "With --program: a value of the scenario, such as cluster.nodes=5 or a request that "
-               "cannot be detected"}
-              .repeatable(),
-          Flag{"--example", "NAME",
-               "Copy an example into DIR (default: NAME), and say what it needs: " +
-                   join_words(example_system_names(), "or")}
-              .with_alias("--system")
-              .with_choices(example_system_names())};
+  Flags out = {
+      Flag{"DIR", "",
+           "A new or empty directory; for existing servers, any (default: the current one)"}
+          .completed_by(complete_directories),
+      Flag{"--lang", "LANGUAGE", join_words(language_names(), "or"), language_names().front()}
+          .with_choices(language_names()),
+      Flag{"--strategy", "",
+           "Write a sync strategy for the built-in store instead, in python, go or cpp"},
+      Flag{"--example", "NAME",
+           "Copy an example into DIR (default: NAME), and say what it needs: " +
+               join_words(example_system_names(), "or")}
+          .with_alias("--system")
+          .with_choices(example_system_names())};
+  std::ranges::move(server_flags(), std::back_inserter(out));
+  return out;
 }
 
 Action read_flags(Args& args) {
@@ -250,7 +243,7 @@ Action read_flags(Args& args) {
     const std::string script = program_words().substr(0, program_words().rfind(' '));
     set_program_words(shell_word(fs::absolute(script).lexically_normal()) + " rejoin");
   }
-  if (!args.has("--program")) args.forbid({"--consistency", "--set"}, "needs --program");
+  const std::string source = server_source(args);
   if (args.has("--example")) return read_example_flag(args);
   const std::string name = args.text("--lang");
   const Language* const language = find_language(name);
@@ -259,14 +252,10 @@ Action read_flags(Args& args) {
               hint_of(name, language_names(), "languages"));
     return {};
   }
-  if (args.has("--program")) {
-    args.forbid({"--strategy"}, "cannot be combined with --program");
-    args.forbid({"--lang"}, "is for a new store, and --program for an existing server");
-    return std::bind_front(init_program, args.text("--program"), args.text("DIR"),
-                           args.choice("--consistency") == "eventual"
-                               ? PromisedConsistency::eventual
-                               : PromisedConsistency::linearizable,
-                           read_overrides(args));
+  if (!source.empty()) {
+    args.forbid({"--strategy"}, "cannot be combined with " + source);
+    args.forbid({"--lang"}, "is for a new store, and " + source + " for an existing server");
+    return read_server_flags(args, source);
   }
   const std::string directory = args.text("DIR");
   if (directory.empty())
@@ -294,9 +283,11 @@ const bool kRegistered = Commands::add(
      .summary = "Create a small store, or a scenario for your server",
      .details = "The directory gets a store with a deliberate bug, a scenario that runs it on "
                 "three nodes, and a CI workflow that searches it for failures. Replace the store "
-                "with your own system. With --program, only a scenario is written: `rejoin` runs "
-                "your server for a few seconds of virtual time, reports what it does, and detects "
-                "its requests, its readiness check and its time to start. It tries each request "
+                "with your own system. With --program, --node, --procfile or --compose, only a "
+                "scenario is written: `rejoin` runs your servers for a few seconds of virtual "
+                "time, reports what they do, and detects "
+                "their ports, their requests, a readiness check and the time to start. It tries "
+                "each request "
                 "that --set gives, and names those that are missing. It exits with 1 unless the "
                 "healthy nodes form a cluster and serve every kind of operation that the test "
                 "sends. Existing files are never overwritten.",
@@ -309,11 +300,15 @@ const bool kRegistered = Commands::add(
                   {"init --program \"./server {peers}\" --consistency eventual --set "
                    "cluster.nodes=5 --set cluster.replication=3",
                    "Do that for a sharded store."},
+                  {"init --node \"./kv -p 8001\" --node \"./kv -p 8002 -join localhost:8001\"",
+                   "Do that for a cluster that you start in several terminals."},
+                  {"init --compose compose.yaml --replace kv=./kv",
+                   "Do that for a Compose file, with a program in place of an image."},
                   {"init --strategy my-sync", "Create a sync strategy, and a comparison for it."},
                   {"init --example redis-cluster", "Start from the example of Redis Cluster."}},
      .exits = {{ExitStatus::as_expected, "The files were written."},
                {ExitStatus::not_as_expected,
-                "The scenario was written, but a request of --set failed."},
+                "The scenario was written, but a request failed or could not be tried."},
                {ExitStatus::bad_input,
                 "Invalid input, the program is not a server, or the directory is not writable; "
                 "nothing was written."}},

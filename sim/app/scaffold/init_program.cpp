@@ -1,190 +1,208 @@
 #include "sim/app/scaffold/init_program.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <array>
 #include <filesystem>
-#include <map>
-#include <range/v3/view/take.hpp>
-#include <vector>
+#include <functional>
 
 #include "model/listing.hpp"
-#include "reports/terminal/page.hpp"
+#include "model/text/strings.hpp"
+#include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/scaffold/look_report.hpp"
 #include "sim/app/scaffold/new_files.hpp"
-#include "sim/app/scaffold/program_look.hpp"
 
 namespace rejoin::app {
 
+namespace init_program {
 namespace {
 
-constexpr std::size_t kListedMax = 5;
+namespace fs = std::filesystem;
 
-std::string shortened(const std::vector<std::string>& all) {
-  const std::string out = fmt::format("{}", fmt::join(all | ranges::views::take(kListedMax), ", "));
-  return all.size() <= kListedMax ? out
-                                  : fmt::format("{} and {} more", out, all.size() - kListedMax);
+struct Request {
+  std::string source;              // the flag that says what to run
+  std::vector<std::string> texts;  // its values
+  ComposeOptions compose{};
+  fs::path file{};
+  PromisedConsistency consistency{};
+  std::vector<sim::Override> overrides{};
+};
+
+tl::expected<ImportedCluster, std::string> import_program(const std::string& command) {
+  if (trimmed(command).empty()) return tl::unexpected(std::string("the command is empty"));
+  const bool has_peers = std::ranges::any_of(
+      std::array{"{peers", "{others", "node-2", "10.0.0.2"},
+      [&command](const char* word) { return command.find(word) != std::string::npos; });
+  sim::Tree program = sim::make_scalar(command);
+  program.quoted = true;
+  ImportedCluster out;
+  out.cluster = sim::make_map("nodes", {}, sim::make_scalar(has_peers ? "3" : "1"));
+  out.cluster.set("system", sim::make_map("program", {}, program));
+  return out;
 }
 
-// ---- What it saw ---------------------------------------------------------------------------
+tl::expected<ImportedCluster, std::string> import_cluster(const Request& request) {
+  if (request.source == "--compose") return import_compose(request.compose);
+  if (request.source == "--node") return import_commands(request.texts);
+  if (request.source == "--procfile") return import_procfile(request.texts.front());
+  return import_program(request.texts.front());
+}
 
-std::string ports_text(const ProgramLook& look) {
-  std::vector<std::string> out;
-  for (const auto& port : look.life.ports) {
-    std::string text = std::to_string(port.number);
-    if (port.is_datagram) {
-      text += " (UDP)";
-    } else if (port.is_local) {
-      text += " (127.0.0.1 only)";
-    } else {
-      const Protocol protocol = look.protocols.at(port.number);
-      if (protocol == Protocol::http) text += " (HTTP)";
-      if (protocol == Protocol::redis) text += " (Redis)";
+ExitStatus write_scenario(const Request& request, const TrialRuns& trials, const ProgramLook& look,
+                          std::vector<std::string> notes) {
+  notes.insert(notes.end(), look.start.notes.begin(), look.start.notes.end());
+  NewFiles files;
+  const fs::path folder = request.file.has_parent_path() ? request.file.parent_path() : ".";
+  std::error_code error = files.make_folder(folder);
+  const std::string back = error ? "." : fs::relative(".", folder, error).string();
+  const ProgramScenario scenario = program_scenario(trials, look, request.consistency, back, notes);
+  if (!error) error = files.write(request.file, scenario.text);
+  if (error)
+    return fail_with(
+        error_text("cannot write `" + request.file.string() + "`: " + error.message()));
+  files.keep();
+  print_look({trials, look, scenario, request.consistency, std::move(notes), request.file});
+  return look.is_testable() ? ExitStatus::as_expected : ExitStatus::not_as_expected;
+}
+
+// A service beside the store that exits with status 0 has only set something up. Returns whether
+// that is news.
+bool learn_one_shot(const TrialRuns& trials, const ImportedCluster& imported, NodeId finished,
+                    Request& request) {
+  return request.source == "--compose" && finished.value > trials.cluster().nodes &&
+         request.compose.one_shot.insert(imported.titles.at(finished.value - 1)).second;
+}
+
+ExitStatus run(Request request) {
+  if (std::error_code error; fs::exists(fs::symlink_status(request.file, error))) {
+    return fail_with(error_text("`" + request.file.string() + "` already exists",
+                                "remove it, or add the name of another directory to the command"));
+  }
+  for (;;) {
+    const auto imported = import_cluster(request);
+    if (!imported) return fail_with(error_text(request.source + ": " + imported.error()));
+    auto trials = TrialRuns::of(request.source, *imported, request.overrides);
+    if (!trials) return fail_with(trials.error());
+    // A converted file is worth having even if it cannot be run yet.
+    const auto write_untried = [&](const std::string& errors, const char* why) {
+      const ExitStatus failure = fail_with(errors);
+      if (request.source != "--compose") return failure;
+      return write_scenario(request, *trials, guess_at_program(*trials, imported->likely_port, why),
+                            imported->notes);
+    };
+    if (const auto& missing = trials->missing_images(); !missing.empty()) {
+      const auto as_error = [](const std::string& why) { return error_text(why); };
+      return write_untried(join(missing, "", as_error), "images are missing");
     }
-    out.push_back(std::move(text));
-  }
-  return shortened(out);
-}
-
-std::string processes_text(const ProgramLook& look) {
-  std::map<std::string, std::size_t> alike;
-  for (const auto& process : look.life.processes) {
-    if (process.threads == 0) continue;  // it has ended
-    ++alike[process.program + ", " + reports::counted(process.threads, "thread")];
-  }
-  std::vector<std::string> out;
-  std::size_t all = 0;
-  for (const auto& [text, count] : alike) {
-    out.push_back(count == 1 ? text : std::to_string(count) + " times " + text);
-    all += count;
-  }
-  return all == 1 ? out.front() : reports::counted_of(all, "process") + ": " + shortened(out);
-}
-
-void add_requests(const TrialRuns& trials, const ProgramLook& look, const ProgramScenario& scenario,
-                  reports::Page& page) {
-  reports::Table table{.columns = {{}, {}, {}}, .rows = {}};
-  for (const std::string& key : request_keys()) {
-    if (!look.keys.contains(key)) continue;
-    const bool is_given = !trials.given(key).empty();
-    const bool is_tried =
-        look.stores_values || key == "ready" || (key == "write" && look.failures.contains("read"));
-    const char* const state = look.failures.contains(key) ? "FAILED"
-                              : key == "notices-after"    ? (is_given ? "given" : "measured")
-                              : !is_given                 ? "found"
-                              : is_tried                  ? "works"
-                                                          : "not tried";
-    table.rows.push_back({{key}, {state}, {look.keys.at(key)}});
-  }
-  if (look.has_measured_copies)
-    table.rows.push_back(
-        {{"replication"}, {"measured"}, {std::to_string(trials.cluster().copies)}});
-  page.table(table);
-  page.blank();
-  if (!look.no_cluster.empty()) {
-    page.paragraph("The nodes are not a cluster: " + look.no_cluster +
-                       ". The command can name the other nodes with {peers} or {others:PORT}.",
-                   0, 2, reports::Paint::warn);
-  }
-  for (const auto& [key, how] : look.failures)
-    page.paragraph('`' + key + "` failed: " + how, 0, 2, reports::Paint::warn);
-  if (!look.stores_values && look.failures.empty())
-    page.paragraph("No common request stored a value.");
-  if (!look.forwarding.empty())
-    page.paragraph("`read` is not a direct read, because " + look.forwarding + '.');
-  if (!look.uncomparable.empty()) {
-    page.paragraph("The copies cannot be compared, so replicas-converge is left out: " +
-                       look.uncomparable + '.',
-                   0, 2, reports::Paint::warn);
-  }
-  if (!scenario.untolerated.empty())
-    page.paragraph("Not in `tolerates`, and so not tested: " + join(scenario.untolerated) + '.');
-  if (!scenario.missing.empty())
-    page.section("Missing (add them to the file, or give them to init)");
-  for (const MissingKey& each : scenario.missing) {
-    page.verbatim("--set " + shell_word("cluster.system." + each.key + '=' + each.example), 2,
-                  reports::Paint::strong);
-    page.paragraph("Without it, " + each.consequence + '.', 6);
+    ClusterStart start = [&trials] {
+      ProgressLine progress;
+      progress.show("starting the nodes");
+      return watch_start(*trials);
+    }();
+    if (learn_one_shot(*trials, *imported, start.finished, request)) continue;
+    if (!start.error.empty()) return write_untried(start.error, "the cluster did not come up");
+    const bool is_eventual = request.consistency == PromisedConsistency::eventual;
+    const ProgramLook look = look_at_program(*trials, std::move(start), is_eventual);
+    return write_scenario(request, *trials, look, imported->notes);
   }
 }
 
-void print_look(const TrialRuns& trials, const ProgramLook& look, const ProgramScenario& scenario,
-                PromisedConsistency consistency, const std::string& file) {
-  reports::Page page(report_width(), wants_colour());
-  page.paragraph("`" + trials.given("program") + "` ran for " + std::to_string(look.watched / 1s) +
-                 " s of virtual time on " +
-                 (look.nodes == 1 ? "one node" : std::to_string(look.nodes) + " nodes") +
-                 ". Observed on node-1:");
-  reports::Table table{.columns = {{}, {}}, .rows = {}};
-  const auto add = [&table](const char* what, std::string text) {
-    table.rows.push_back({{what}, {std::move(text)}});
-  };
-  add("listens on", ports_text(look));
-  add("ran", processes_text(look));
-  add("wrote", look.life.files.empty() ? "no file" : shortened(look.life.files));
-  const std::vector<std::string> others(look.others.begin(), look.others.end());
-  add("talked to", others.empty() ? "no other node" : shortened(others));
-  add("printed", look.lines.empty() ? "nothing" : look.lines.front());
-  for (std::size_t n = 1; n < std::min(look.lines.size(), kListedMax); ++n) {
-    add("", look.lines[n]);
+// The values of a flag that takes NAME=VALUE.
+std::vector<std::pair<std::string, std::string>> named_values(Args& args, const std::string& flag,
+                                                              const std::string& example) {
+  std::vector<std::pair<std::string, std::string>> out;
+  for (const std::string& each : args.all(flag)) {
+    const std::size_t equals = each.find('=');
+    if (equals == 0 || equals >= each.size() - 1) {
+      args.fail(flag + " needs a name, `=` and a value, not `" + each + '`', flag + ' ' + example);
+    } else if (std::ranges::count(out, each.substr(0, equals), &decltype(out)::value_type::first)) {
+      args.fail(flag + " names `" + each.substr(0, equals) + "` twice");
+    } else {
+      out.emplace_back(each.substr(0, equals), each.substr(equals + 1));
+    }
   }
-  if (look.lines.size() > kListedMax) {
-    add("", "and " + reports::counted(look.lines.size() - kListedMax, "line") + " more");
+  return out;
+}
+
+ComposeOptions read_compose_flags(Args& args) {
+  ComposeOptions out;
+  out.files = args.all("--compose");
+  for (auto& each : named_values(args, "--replace", "kv=./kv-server")) out.programs.insert(each);
+  for (auto& each : named_values(args, "--image", "redis:7=./redis.tar")) out.images.insert(each);
+  for (const auto& [name, services] : named_values(args, "--role", "db=primary,standby")) {
+    out.roles.emplace_back(name, split_at(services, ", "));
+    std::erase(out.roles.back().second, "");
   }
-  page.table(table);
-  page.blank();
-  add_requests(trials, look, scenario, page);
-  if (look.reads_when_cut_off && consistency == PromisedConsistency::linearizable) {
-    page.blank();
-    page.paragraph(
-        "The scenario checks linearizability, but nodes answer reads while they are cut off. "
-        "If your replicas may lag behind, use --consistency eventual instead.");
-  }
-  if (!look.inexact.empty()) page.paragraph("A replay may differ: " + look.inexact);
-  page.section(look.is_testable() ? "Try next" : "Correct " + file + ", and then try");
-  const auto suggest = [&](const std::string& words, std::string_view what) {
-    page.verbatim(program_words() + " " + words, 2, reports::Paint::strong);
-    page.paragraph(what, 6);
-  };
-  suggest("run " + shell_word(file), "Run once, with outages.");
-  suggest("fuzz " + shell_word(file) + " -x",
-          "Search for a failure, and print how to reproduce it.");
-  print(page.take());
+  for (const std::string& service : args.list("--without")) out.left_out.insert(service);
+  return out;
 }
 
 }  // namespace
+}  // namespace init_program
 
-ExitStatus init_program(const std::string& program, const std::string& folder,
-                        PromisedConsistency consistency,
-                        const std::vector<sim::Override>& overrides) {
-  namespace fs = std::filesystem;
-  const fs::path file = fs::path(folder) / "scenario.yaml";
-  std::error_code error;
-  if (fs::exists(fs::symlink_status(file, error))) {
-    return fail_with(error_text(
-        "`" + file.string() + "` already exists",
-        "choose another directory: rejoin init --program " + shell_word(program) + " my-scenario"));
+Flags server_flags() {
+  return {
+      Flag{"--program", "PROGRAM",
+           "Write only a scenario, for an existing server such as \"./server --port 8080\""}
+          .completed_by(complete_files),
+      Flag{"--node", "COMMAND",
+           "The same for nodes that differ: give each one's command, in the order of their start"}
+          .repeatable()
+          .completed_by(complete_files),
+      Flag{"--procfile", "FILE", "The same for the processes of a Procfile"}.completed_by(
+          complete_files),
+      Flag{"--compose", "FILE",
+           "The same for the services of a Compose file; needs Docker Compose, but no engine"}
+          .repeatable()
+          .completed_by(complete_files),
+      Flag{"--image", "NAME=ARCHIVE",
+           "With --compose: take a service, a role or an image from this archive"}
+          .repeatable(),
+      Flag{"--replace", "NAME=PROGRAM",
+           "With --compose: run a program of the host in place of that image or build"}
+          .repeatable(),
+      Flag{"--role", "NAME=SERVICES",
+           "With --compose: these services are the replicas of one role; clients use the first "
+           "role"}
+          .repeatable(),
+      Flag{"--without", "SERVICES", "With --compose: leave these services out"}.repeatable(),
+      Flag{"--consistency", "MODEL",
+           "For existing servers: the promise to check, linearizable or eventual", "linearizable"}
+          .with_choices({"linearizable", "eventual"}),
+      Flag{"--set", "PATH=VALUE",
+           "For existing servers: a value of the scenario, such as cluster.nodes=5 or a request "
+           "that cannot be detected"}
+          .repeatable()};
+}
+
+std::string server_source(Args& args) {
+  std::string out;
+  for (const std::string flag : {"--program", "--node", "--procfile", "--compose"}) {
+    if (!out.empty()) args.forbid({flag}, "cannot be combined with " + out);
+    if (out.empty() && args.has(flag)) out = flag;
   }
-  if (program.find_first_not_of(" \t") == std::string::npos) {
-    return fail_with(error_text("--program is empty", "--program \"./server --port 8080\""));
-  }
-  auto trials = TrialRuns::of(program, overrides);
-  if (!trials) return fail_with(trials.error());
-  const auto look = look_at_program(*trials, consistency == PromisedConsistency::eventual);
-  if (!look) return fail_with(look.error());
-  NewFiles files;
-  const fs::path own = folder.empty() ? "." : folder;
-  error = files.make_folder(own);
-  const std::string back = error ? "." : fs::relative(".", own, error).string();
-  const ProgramScenario scenario = program_scenario(*trials, *look, consistency, back);
-  if (!error) error = files.write(file, scenario.text);
-  if (error) {
-    return fail_with(error_text("cannot write `" + file.string() + "`: " + error.message()));
-  }
-  files.keep();
-  print_look(*trials, *look, scenario, consistency, file.string());
-  return look->is_testable() ? ExitStatus::as_expected : ExitStatus::not_as_expected;
+  if (out.empty())
+    args.forbid({"--consistency", "--set"}, "needs --program, --node, --procfile or --compose");
+  if (out != "--compose")
+    args.forbid({"--image", "--replace", "--role", "--without"}, "needs --compose");
+  return out;
+}
+
+Action read_server_flags(Args& args, const std::string& source) {
+  const bool is_repeatable = source == "--node" || source == "--compose";
+  return std::bind_front(
+      init_program::run,
+      init_program::Request{
+          .source = source,
+          .texts = is_repeatable ? args.all(source) : std::vector{args.text(source)},
+          .compose = init_program::read_compose_flags(args),
+          .file = std::filesystem::path(args.text("DIR")) / "scenario.yaml",
+          .consistency = args.choice("--consistency") == "eventual"
+                             ? PromisedConsistency::eventual
+                             : PromisedConsistency::linearizable,
+          .overrides = read_overrides(args)});
 }
 
 }  // namespace rejoin::app

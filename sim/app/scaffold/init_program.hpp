@@ -1,16 +1,16 @@
-// `rejoin init --program "./server --port 8080"`: the first scenario for a program at hand.
+// `rejoin init` with --program, --node, --procfile or --compose: the first scenario for servers
+// that exist.
 #pragma once
 
-#include <string>
-
+#include "sim/app/cli/args.hpp"
 #include "sim/app/cli/commands.hpp"
-#include "sim/app/scaffold/program_scenario.hpp"
 
 namespace rejoin::app {
 
-// `folder`: where scenario.yaml goes; empty: the current one.
-[[nodiscard]] ExitStatus init_program(const std::string& program, const std::string& folder,
-                                      PromisedConsistency consistency,
-                                      const std::vector<sim::Override>& overrides);
+// The flags that describe such servers, and those that only they take.
+[[nodiscard]] Flags server_flags();
+// The first of them that says what to run. Empty if there is none; the others are rejected then.
+[[nodiscard]] std::string server_source(Args& args);
+[[nodiscard]] Action read_server_flags(Args& args, const std::string& source);
 
 }  // namespace rejoin::app

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "model/listing.hpp"
+#include "model/roles.hpp"
 #include "model/schedule.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/terminal.hpp"
@@ -14,8 +15,6 @@
 namespace rejoin::app {
 
 namespace {
-
-constexpr std::size_t kLastWords = 10;
 
 // `@` is the port. The plainest first; then those of known stores.
 struct UsualForms {
@@ -43,32 +42,6 @@ constexpr std::array<UsualForms, 17> kUsualForms = {{
     {R"(POST :@/set {"key": "{key}", "value": "{value}"})", R"(POST :@/get {"key": "{key}"})"},
 }};
 
-// The first line of `how` says it; what the program wrote comes from the log.
-std::string ending_text(const TrialRun& heard) {
-  const std::string how = heard.ended.substr(0, heard.ended.find('\n'));
-  std::string out = "--program: " + how;
-  const std::vector<std::string>& lines = heard.lines;
-  if (lines.empty()) return error_text(out, "the program printed nothing");
-  const std::size_t first = lines.size() - std::min(lines.size(), kLastWords);
-  out += first == 0 ? "\n  output:" : "\n  last lines of output:";
-  for (std::size_t n = first; n < lines.size(); ++n) out += "\n    " + lines[n];
-  return error_text(out);
-}
-
-std::optional<std::string> port_problem(const std::vector<sim::ProgramLife::Port>& ports) {
-  const auto is_reached = [](const auto& port) { return !port.is_local && !port.is_datagram; };
-  if (std::ranges::any_of(ports, is_reached)) return std::nullopt;
-  const auto local = std::ranges::find(ports, false, &sim::ProgramLife::Port::is_datagram);
-  if (local == ports.end()) {
-    return error_text(
-        "--program: the program does not listen on a TCP port, so clients cannot reach it",
-        "use a server that stays in the foreground");
-  }
-  return error_text("--program: the program listens only on 127.0.0.1:" +
-                        std::to_string(local->number) + ", which other machines cannot reach",
-                    "make it listen on 0.0.0.0, or on {address}, the address of its node");
-}
-
 Protocol protocol_of(const TrialRuns& trials, std::uint16_t port) {
   const std::string at = ":" + std::to_string(port);
   const TrialRun run = trials.ask({{"write", "GET " + at + "/{key}?{value}"},
@@ -83,7 +56,8 @@ Protocol protocol_of(const TrialRuns& trials, std::uint16_t port) {
     // Done or refused: an answer in HTTP, whatever it says.
     if (each.label == "http" && each.result != ResultKind::none) return Protocol::http;
   }
-  return Protocol::unknown;
+  // An error of Redis, such as -NOAUTH, is an answer too.
+  return run.refusal.starts_with('-') ? Protocol::redis : Protocol::unknown;
 }
 
 // Pairs of `write` and `read`, the most likely first.
@@ -129,10 +103,15 @@ void find_write_and_read(const TrialRuns& trials, const ProgramPaths& paths, Pro
       if (!trials.given(key).empty()) keys[key] = trials.given(key);
     }
     keys["ready"] = known.contains("ready") ? known.at("ready") : "";
+    look.has_given_up = !tried.empty() && !trials.has_time_for(trials.last_seconds());
+    if (look.has_given_up) return;
     if (!tried.insert(keys).second) continue;
     const RequestFailures failures = try_write_and_read(trials, keys);
     for (const auto& [key, how] : failures) {
-      if (!look.stores_values && (is_given || !trials.given(key).empty())) look.failures[key] = how;
+      // Redis has only one way to ask, so its reply is worth showing.
+      const bool is_expected =
+          is_given || !trials.given(key).empty() || keys["write"].starts_with("redis");
+      if (!look.stores_values && is_expected) look.failures[key] = how;
     }
     if (!failures.empty()) continue;
     // A request that only creates keys is kept until a later one also overwrites them.
@@ -149,7 +128,7 @@ void find_write_and_read(const TrialRuns& trials, const ProgramPaths& paths, Pro
 
 // `:8080`, of a request.
 std::string port_in(const std::string& request) {
-  const std::size_t at = request.find(':');
+  const std::size_t at = std::min(request.find(':'), request.size());
   return request.substr(at, request.find_first_of("/ ", at) - at);
 }
 
@@ -201,6 +180,7 @@ std::string ready_of(const TrialRuns& trials, const ProgramLook& look, const Pro
   }
   if (write.starts_with("redis")) names = {{"redis " + port + ' ', {"PING"}}};
   for (const auto& [prefix, keys] : names) {
+    if (!look.stores_values && !trials.has_time_for(trials.last_seconds())) break;
     const std::string all = "[no_such_request, " + join(keys) + "]";
     std::string steps;
     for (NodeId node(1); node.value <= look.nodes; node = node.next())
@@ -296,7 +276,7 @@ void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
 
 // Each trial has only the requests that have worked so far.
 void find_requests(TrialRuns& trials, bool is_eventual, ProgramLook& out) {
-  const ProgramPaths paths = paths_of_program(trials.given("program"));
+  const ProgramPaths paths = paths_of_program(main_program(trials.cluster().system));
   const auto take_given = [&](const char* key, SystemKeys keys, const auto& trial) {
     keys[key] = trials.given(key);
     if (keys[key].empty()) return false;
@@ -318,47 +298,55 @@ void find_requests(TrialRuns& trials, bool is_eventual, ProgramLook& out) {
   }
 }
 
+void add_given(const TrialRuns& trials, ProgramLook& out) {
+  for (const std::string& key : request_keys()) {
+    if (!trials.given(key).empty()) out.keys[key] = trials.given(key);
+  }
+  std::erase_if(out.keys, [](const auto& each) { return each.second.empty(); });
+}
+
 }  // namespace
 
 std::uint16_t ProgramLook::likely_port() const {
+  for (const auto& [port, protocol] : protocols) {
+    if (keys.contains("read") && port_in(keys.at("read")) == ':' + std::to_string(port))
+      return port;
+  }
   for (const auto& [port, protocol] : protocols) {
     if (protocol != Protocol::unknown) return port;
   }
   return protocols.begin()->first;
 }
 
-tl::expected<ProgramLook, std::string> look_at_program(TrialRuns& trials, bool is_eventual) {
-  ProgramLook out{.nodes = trials.cluster().nodes};
+ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, bool is_eventual) {
+  ProgramLook out{.nodes = trials.cluster().nodes, .start = std::move(start)};
   ProgressLine progress;
-  progress.show("running the program");
-  for (const Duration time : {5s, 30s, 120s}) {
-    if (std::ranges::count(out.life.ports, false, &sim::ProgramLife::Port::is_datagram) != 0) break;
-    trials.started = out.watched = time;
-    const sim::ProgramWitness witness;
-    TrialRun heard = trials.ask({}, "");
-    if (!heard.error.empty()) return tl::unexpected(error_text("--program: " + heard.error));
-    for (const Diagnosis& warning : heard.record.diagnoses) {
-      if (warning.code == kReplayMayDiffer) out.inexact = warning.field("why");
-    }
-    out.lines = heard.lines;
-    if (!heard.ended.empty()) return tl::unexpected(ending_text(heard));
-    const auto& lives = witness.lives();
-    const auto own = std::ranges::find(lives, "node-1", &sim::ProgramLife::node);
-    if (own != lives.end()) out.life = *own;
-    out.others = std::move(heard.others);
-  }
-  if (const auto problem = port_problem(out.life.ports)) return tl::unexpected(*problem);
-  for (const auto& port : out.life.ports) {
-    if (port.is_local || port.is_datagram) continue;
-    progress.show("probing port " + std::to_string(port.number));
-    out.protocols[port.number] = protocol_of(trials, port.number);
+  for (const std::uint16_t port : out.start.client_ports(NodeId(1))) {
+    progress.show("probing port " + std::to_string(port));
+    out.has_given_up = !out.protocols.empty() && !trials.has_time_for(trials.last_seconds());
+    out.protocols[port] = out.has_given_up ? Protocol::unknown : protocol_of(trials, port);
   }
   progress.show("trying requests");
   find_requests(trials, is_eventual, out);
-  for (const std::string& key : request_keys()) {
-    if (!trials.given(key).empty()) out.keys[key] = trials.given(key);
+  SystemKeys keys = out.keys;
+  add_given(trials, out);
+  const bool can_write = out.keys.contains("write") || has_client_program(trials);
+  if (can_write && (!out.no_cluster.empty() ||
+                    (!out.stores_values && trials.has_time_for(trials.last_seconds())))) {
+    if (!out.stores_values) keys["write"] = trials.given("write");
+    watch_writes(trials, keys, out.start);
   }
-  std::erase_if(out.keys, [](const auto& each) { return each.second.empty(); });
+  return out;
+}
+
+ProgramLook guess_at_program(const TrialRuns& trials, std::uint16_t port, std::string why) {
+  constexpr std::uint16_t kUsualPort = 8080;
+  constexpr std::uint16_t kRedisPort = 6379;
+  ProgramLook out{.nodes = trials.cluster().nodes, .untried = std::move(why)};
+  out.protocols[port == 0 ? kUsualPort : port] =
+      port == kRedisPort ? Protocol::redis : Protocol::http;
+  if (!has_client_program(trials)) out.keys = usual_forms(out.protocols, {}).front();
+  add_given(trials, out);
   return out;
 }
 

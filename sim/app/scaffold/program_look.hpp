@@ -8,28 +8,25 @@
 #include <map>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "model/time.hpp"
+#include "sim/app/scaffold/cluster_start.hpp"
 #include "sim/app/scaffold/request_trials.hpp"
-#include "sim/hosting/witness.hpp"
 
 namespace rejoin::app {
 
 enum class Protocol : std::uint8_t { unknown, http, redis };
 
 struct ProgramLook {
-  std::uint32_t nodes = 1;           // by default 3 if the command names others
-  sim::ProgramLife life{};           // of node-1
-  std::vector<std::string> lines{};  // that node-1 printed
-  std::set<std::string> others{};    // nodes that node-1 sent something to
-  std::string inexact{};             // why a replay may differ; empty: nothing is known
+  std::uint32_t nodes = 1;  // of the store
+  ClusterStart start{};
+  std::string untried{};  // why nothing could be tried, as a clause; the requests are then guesses
   std::map<std::uint16_t, Protocol> protocols{};  // of ports that clients reach
   SystemKeys keys{};                              // that were given, found or measured
   RequestFailures failures{};                     // of those that were given, and of overwrites
   bool stores_values = false;       // `write` and `read` work, so the others could be tried
-  Duration watched{};               // for how long it ran before it was asked anything
+  bool has_given_up = false;        // on guessing the requests, for lack of time
   Duration start_time{};            // until the first write was acknowledged
   Duration first_step = 1s;         // by then a timeline finds it serving
   bool reads_when_cut_off = false;  // Each node still returns a value then.
@@ -44,13 +41,15 @@ struct ProgramLook {
   [[nodiscard]] bool is_testable() const {
     return stores_values && failures.empty() && no_cluster.empty();
   }
-  // The first port with a known protocol, or else the first one.
+  // The port of `read`, or else the first with a known protocol, or else the first one.
   [[nodiscard]] std::uint16_t likely_port() const;
 };
 
-// In the current folder. `is_eventual` says that the test has to compare replicas, even without
-// `cluster.replication`. The trials keep what was measured. The error is text for standard error.
-[[nodiscard]] tl::expected<ProgramLook, std::string> look_at_program(TrialRuns& trials,
-                                                                     bool is_eventual);
+// In the current folder, of a cluster that has come up. `is_eventual` says that the test has to
+// compare replicas, even without `cluster.replication`. The trials keep what was measured.
+[[nodiscard]] ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, bool is_eventual);
+// For a cluster that cannot be run: the requests of --set, or else plain ones for `port`.
+[[nodiscard]] ProgramLook guess_at_program(const TrialRuns& trials, std::uint16_t port,
+                                           std::string why);
 
 }  // namespace rejoin::app

@@ -8,6 +8,8 @@
 
 #include "model/listing.hpp"
 #include "model/printable.hpp"
+#include "model/text/strings.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/scenario/read/nemesis/tolerances.hpp"
 #include "sim/scenario/read/print.hpp"
@@ -16,6 +18,8 @@ namespace rejoin::app {
 
 namespace program_text {
 namespace {
+
+constexpr std::size_t kCommentWidth = 98;
 
 // Commands and requests get the quotes in which they read best.
 std::string yaml_of(const sim::Tree& value) {
@@ -43,12 +47,19 @@ class Author {
   Author(const TrialRuns& trials, const ProgramLook& look, bool is_eventual)
       : trials_(trials), look_(look), is_eventual_(is_eventual), file_(trials.file()) {}
 
-  ProgramScenario write(const std::string& program_folder) {
+  ProgramScenario write(const std::string& program_folder, const std::vector<std::string>& notes) {
     find_missing();
     out_.text = fmt::format(
         "# Injects faults while clients read and write, and checks for lost writes and stale {}.\n"
         "format: 1\nextends: builtin:servers/{}.yaml\n",
         is_eventual_ ? "replicas" : "reads", is_eventual_ ? "eventual" : "linearizable");
+    for (const std::string& note : notes) {
+      reports::Page page(kCommentWidth, false);
+      page.paragraph(printable(note), 0, 2);
+      const std::string lines = page.take();
+      for (const std::string& text : split_at(trimmed(lines, "\n"), "\n"))
+        out_.text += "# " + text + '\n';
+    }
     write_cluster(program_folder);
     write_nemesis();
     if (4 * look_.start_time > 70s)
@@ -73,7 +84,41 @@ class Author {
   [[nodiscard]] std::uint32_t copies() const { return trials_.cluster().copies; }
 
   void line(std::size_t depth, const std::string& key, const sim::Tree& value) {
-    out_.text += std::string(2 * depth, ' ') + key + ": " + yaml_of(value) + '\n';
+    out_.text +=
+        std::string(2 * depth, ' ') + yaml_of(sim::make_scalar(key)) + ": " + yaml_of(value) + '\n';
+  }
+
+  // Maps of roles and nodes take a line for each key.
+  // NOLINTNEXTLINE(misc-no-recursion): the YAML reader limits the depth.
+  void block(std::size_t depth, const std::string& key, const sim::Tree& value) {
+    constexpr std::size_t kWidthMax = 70;
+    const bool is_nested = key == "roles" || key == "per-node";
+    if (!value.is_map() || (!is_nested && yaml_of(value).size() <= kWidthMax))
+      return line(depth, key, value);
+    out_.text += std::string(2 * depth, ' ') + yaml_of(sim::make_scalar(key)) + ":\n";
+    for (const sim::Entry& each : value.entries) block(depth + 1, each.key, each.value);
+  }
+
+  // Keeps only the ports that some request names.
+  void prune_ports(sim::Tree& store) const {
+    sim::Tree* const variants = store.find("per-node");
+    if (variants == nullptr || !look_.stores_values) return;
+    sim::Tree rest = store;
+    rest.erase("per-node");
+    for (const char* const key : {"program", "arguments", "environment"}) rest.erase(key);
+    std::string requests = sim::print_flow(rest);
+    for (const auto& [key, text] : look_.keys) requests += ' ' + text;
+    for (sim::Entry& node : variants->entries) {
+      sim::Tree* const ports = node.value.find("ports");
+      if (ports == nullptr) continue;
+      std::erase_if(ports->entries, [&requests](const sim::Entry& port) {
+        return requests.find(':' + port.key) == std::string::npos;
+      });
+      if (ports->entries.empty()) node.value.erase("ports");
+    }
+    std::erase_if(variants->entries,
+                  [](const sim::Entry& node) { return node.value.entries.empty(); });
+    if (variants->entries.empty()) store.erase("per-node");
   }
 
   void find_missing() {
@@ -108,7 +153,7 @@ class Author {
 
   void write_cluster(const std::string& program_folder) {
     out_.text += "cluster:\n";
-    if (look_.nodes == 1)
+    if (look_.nodes == 1 && trials_.flag() == "--program")
       out_.text +=
           fmt::format("  # For a cluster, pass the peers to your program with {{others:{}}}.\n",
                       look_.likely_port());
@@ -116,34 +161,48 @@ class Author {
       out_.text += "  # FAILED: the nodes are not a cluster: " + look_.no_cluster + '\n';
     if (look_.has_measured_copies)
       out_.text += "  # `replication` was measured. Check that it is the number that you expect.\n";
-    for (const sim::Entry& each : file_.find("cluster")->entries) {
-      if (each.key != "system") line(1, each.key, each.value);
+    sim::Tree cluster = *file_.find("cluster");
+    const bool has_roles = cluster.find("roles") != nullptr;
+    if (program_folder != ".") {
+      const std::filesystem::path folder = program_folder;
+      const std::string given = trials_.given("folder");
+      by_default(cluster, "system", sim::make_map({}))
+          .set("folder", sim::make_scalar(given.empty() ? folder : folder / given));
+    }
+    for (const sim::Entry& each : cluster.entries) {
+      if (each.key != "roles" && (has_roles || each.key != "system"))
+        block(1, each.key, each.value);
     }
     if (look_.nodes > 1 && copies() == 0 && is_eventual_)
       out_.text +=
           "  # Every node must have every key. If your store is sharded, set `replication`.\n";
-    out_.text += "  system:\n";
-    sim::Tree system = *file_.find("cluster")->find("system");
-    if (program_folder != ".") {
-      const std::string given = trials_.given("folder");
-      system.set("folder",
-                 sim::make_scalar(given.empty()
-                                      ? program_folder
-                                      : (std::filesystem::path(program_folder) / given).string()));
+    out_.text += has_roles ? "  roles:\n    " + cluster.find("roles")->entries.front().key + ":\n"
+                           : "  system:\n";
+    write_store(has_roles ? 3 : 2, store_in(cluster));
+    for (std::size_t n = 1; has_roles && n < cluster.find("roles")->entries.size(); ++n) {
+      const sim::Entry& role = cluster.find("roles")->entries[n];
+      block(2, role.key, role.value);
     }
-    if (look_.start_time > 10s)
-      by_default(system, "listens-within", sim::make_scalar(to_text(3 * look_.start_time)));
-    for (const sim::Entry& each : system.entries) {
-      if (!has(sim::written_name(each.key))) line(2, each.key, each.value);
+  }
+
+  void write_store(std::size_t depth, sim::Tree& store) {
+    const std::string comment = std::string(2 * depth, ' ') + "# ";
+    if (look_.start_time > 10s && trials_.given("listens-within").empty())
+      store.set("listens-within", sim::make_scalar(to_text(3 * look_.start_time)));
+    prune_ports(store);
+    for (const sim::Entry& each : store.entries) {
+      if (!has(sim::written_name(each.key))) block(depth, each.key, each.value);
     }
+    if (!look_.untried.empty())
+      out_.text += comment + "NOT TRIED, because " + look_.untried + ". Check these requests.\n";
     for (const std::string& key : request_keys()) {
       if (look_.failures.contains(key))
-        out_.text += "    # FAILED: " + printable(look_.failures.at(key)) + '\n';
-      if (has(key)) line(2, key, by_default(system, key, sim::make_scalar(look_.keys.at(key))));
+        out_.text += comment + "FAILED: " + printable(look_.failures.at(key)) + '\n';
+      if (has(key)) line(depth, key, by_default(store, key, sim::make_scalar(look_.keys.at(key))));
     }
     for (const MissingKey& each : out_.missing) {
-      out_.text += fmt::format("    # MISSING: without `{0}`, {1}.\n    # {0}: {2}\n", each.key,
-                               each.consequence, yaml_of(sim::make_scalar(each.example)));
+      out_.text += fmt::format("{3}MISSING: without `{0}`, {1}.\n{3}{0}: {2}\n", each.key,
+                               each.consequence, yaml_of(sim::make_scalar(each.example)), comment);
     }
   }
 
@@ -154,7 +213,8 @@ class Author {
         "pauses", "partitions",    "delays",     "slow-disks"};
     if (look_.nodes > 1) out.emplace_back("splits");
     // A class that this cluster rules out would make the test vacuous.
-    const bool grows = trials_.cluster().roles.empty() &&
+    const bool grows = file_.find("cluster")->find("roles") == nullptr &&
+                       trials_.given("per-node").empty() &&
                        (has("leave") || (has("owners") && has("notices-after")));
     if (grows) out.emplace_back("scale-out");
     if (has("leave") && has("direct-read") &&
@@ -212,10 +272,10 @@ class Author {
 }  // namespace program_text
 
 ProgramScenario program_scenario(const TrialRuns& trials, const ProgramLook& look,
-                                 PromisedConsistency consistency,
-                                 const std::string& program_folder) {
+                                 PromisedConsistency consistency, const std::string& program_folder,
+                                 const std::vector<std::string>& notes) {
   return program_text::Author(trials, look, consistency == PromisedConsistency::eventual)
-      .write(program_folder);
+      .write(program_folder, notes);
 }
 
 }  // namespace rejoin::app

@@ -1,4 +1,4 @@
-// The scenario that `rejoin init --program` writes.
+// The scenario that `rejoin init` writes for a program or a deployment.
 #pragma once
 
 #include <cstdint>
@@ -24,9 +24,10 @@ struct ProgramScenario {
   std::vector<std::string> untolerated{};  // the classes of fault that it does not draw
 };
 
-// `program_folder` is relative to the scenario.
+// `program_folder` is relative to the scenario. `notes` become comments.
 [[nodiscard]] ProgramScenario program_scenario(const TrialRuns& trials, const ProgramLook& look,
                                                PromisedConsistency consistency,
-                                               const std::string& program_folder);
+                                               const std::string& program_folder,
+                                               const std::vector<std::string>& notes);
 
 }  // namespace rejoin::app

@@ -122,12 +122,20 @@ RequestFailures try_write_and_read(const TrialRuns& trials, SystemKeys& keys) {
   const TrialRun run = trials.ask(keys, writes + request_trials::several("read", "read", "1s"));
   if (!run.has("write", ResultKind::ok)) {
     // The reads would hide the client's note on the writes.
-    return {{"write", (trials.given("write").empty() ? run : trials.ask(keys, writes)).failure()}};
+    const bool is_shown = !trials.given("write").empty() || keys["write"].starts_with("redis");
+    std::string failure = (is_shown ? trials.ask(keys, writes) : run).failure();
+    if (failure.starts_with("-NOAUTH"))
+      failure += " Give the password with --set cluster.system.redis-password='\"{env:NAME}\"'.";
+    return {{"write", failure}};
   }
   std::string place;
   const std::string failure = request_trials::read_failure(run, place);
   if (!failure.empty()) return {{"read", failure}};
   if (keys["value"].empty()) keys["value"] = place;
+  if (keys["value"].find("key-1") != std::string::npos) {
+    return {{"read", "its value is at " + keys["value"] +
+                         ", which depends on the key; only a `driver` can read such replies"}};
+  }
   return {};
 }
 

@@ -2,27 +2,31 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
 #include "model/run_record.hpp"
+#include "sim/app/deployments/deployments.hpp"
 #include "sim/scenario/parse/tree.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
 
-// Keys of `cluster.system` with their texts. An empty text leaves the key out.
+// Keys of the store with their texts. An empty text leaves the key out.
 using SystemKeys = std::map<std::string, std::string>;
 
 struct TrialRun {
   RunRecord record{};
-  std::string error{};               // why it could not be run
-  std::vector<std::string> lines{};  // that node-1 printed
-  std::set<std::string> others{};    // the nodes to which node-1 sent something
-  std::string ended{};               // how the first program ended; empty if none did
-  std::string refusal{};             // the client's last note on a request that did not succeed
+  std::string error{};                                 // why it could not be run
+  std::map<NodeId, std::vector<std::string>> lines{};  // that each node printed, without colours
+  std::set<std::string> others{};                      // the nodes to which node-1 sent something
+  std::string ended{};                                 // how the first program ended, if one did
+  NodeId ended_node{};
+  bool has_ended_well = false;  // with status 0
+  std::string refusal{};        // the client's last note on a request that did not succeed
   std::vector<std::pair<MonotonicTime, std::vector<NodeId>>> targets{};  // of each fault
   bool have_nodes_talked = false;
 
@@ -35,16 +39,28 @@ struct TrialRun {
 
 class TrialRuns {
  public:
-  // The error is text for standard error.
+  // `flag` has described the cluster. The error is text for standard error.
   [[nodiscard]] static tl::expected<TrialRuns, std::string> of(
-      const std::string& command, const std::vector<sim::Override>& overrides);
+      const std::string& flag, const ImportedCluster& imported,
+      const std::vector<sim::Override>& overrides);
 
-  // The program, and all that --set says.
+  [[nodiscard]] const std::string& flag() const { return flag_; }
+  // The cluster, and all that --set says.
   [[nodiscard]] const sim::Tree& file() const { return file_; }
+  // Its `nodes` are those of the store, which clients use. They come first. While images are
+  // missing, it says nothing else.
   [[nodiscard]] const ClusterOptions& cluster() const { return cluster_; }
+  // A sentence for each. Nothing can be run then.
+  [[nodiscard]] const std::set<std::string>& missing_images() const { return missing_images_; }
+  // `node-2`, or `node-2 (sentinel)` if the deployment has a name for it.
+  [[nodiscard]] std::string title_of(NodeId node) const;
+  // Sets a key of `cluster.system`, which all roles inherit. An empty text removes it.
+  void set_shared(std::string_view key, const std::string& text);
+  // Sends the requests for `port` to `own` on that node.
+  void set_port(NodeId node, std::uint16_t port, std::uint16_t own);
   // Sets `cluster.replication`, as --set would have.
   void set_copies(std::uint32_t copies);
-  // A key of `cluster.system` as --set gives it, or an empty text.
+  // A key of the store as the deployment or --set gives it, or an empty text.
   [[nodiscard]] std::string given(std::string_view key) const;
 
   // Of the requests, the run has only `keys`. `rest` is the YAML after `timeline:`.
@@ -52,14 +68,27 @@ class TrialRuns {
   // The same, once the program has had time to start.
   [[nodiscard]] TrialRun ask(const SystemKeys& keys, const std::string& rest) const;
 
+  // The search for a system's start and for its requests may take only a little more processor time
+  // than the first run. Says whether `seconds` more fit in.
+  [[nodiscard]] bool has_time_for(double seconds) const;
+  [[nodiscard]] double last_seconds() const { return last_seconds_; }  // of the latest run
+
   Duration started = 5s;
 
  private:
+  std::string flag_;
+  std::vector<std::string> titles_;
+  std::set<std::string> missing_images_;
+  mutable std::optional<double> first_run_end_;
+  mutable double last_seconds_ = 0;
   sim::Tree file_;
   ClusterOptions cluster_;
 };
 
-// The keys of `cluster.system` that `init` looks for or tries, in the order of the file.
+// In the value of `cluster`: the first role, or else `system`.
+[[nodiscard]] sim::Tree& store_in(sim::Tree& cluster);
+
+// The keys of the store that `init` looks for or tries, in the order of the file.
 [[nodiscard]] const std::vector<std::string>& request_keys();
 
 }  // namespace rejoin::app
