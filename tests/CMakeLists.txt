@@ -273,6 +273,14 @@ if(REJOIN_REAL)
     rejoin_test("e2e/servers: operators, ${subject}" TIER default TARGETS rejoin
       COMMAND python3 -B ${here}/e2e/servers/operators.py ${rejoin} ${subject})
   endforeach()
+  rejoin_test("e2e/deployments: nodes that differ, localhost, names, start order and restarts" TIER default
+    TARGETS rejoin COMMAND python3 -B ${here}/e2e/deployments/scenarios.py ${rejoin})
+  rejoin_test("e2e/deployments: init takes commands, and says why a cluster does not come up" TIER default
+    TARGETS rejoin COMMAND python3 -B ${here}/e2e/deployments/init.py ${rejoin} Commands Trouble)
+  rejoin_test("e2e/deployments: etcd from a Procfile" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/deployments/init.py ${rejoin} Etcd)
+  rejoin_test("e2e/deployments: Redis with Sentinels from a Compose file" TIER extended TARGETS rejoin
+    PACKAGES umoci skopeo STEPS compose COMMAND python3 -B ${here}/e2e/deployments/init.py ${rejoin} Compose)
   rejoin_test("e2e/servers: outages of external systems" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
   rejoin_test("e2e/servers: lasting harm to external systems" TIER extended TARGETS rejoin

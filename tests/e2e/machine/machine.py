@@ -214,7 +214,7 @@ class Volumes(Rig):
             [
                 {"run": "/usr/bin/python3 -S /app/agree.py /data /v /conf /conf/state /v/fixed /etc/store.conf"},
                 shell("cat /data/old /conf/old /v/fixed /v/text | xargs; test -d /srv/work", output="old old first text"),
-                shell("/opt/tool; test -d /usr/share/doc; touch /conf/state/new /conf/usr/new; test ! -w /v/fixed"),
+                shell("/opt/tool; test ! -d /usr/share/doc; touch /conf/state/new /conf/usr/new; test ! -w /v/fixed"),
                 {"run": "touch /conf/new", "expect": "failure", "output": "Read-only"},
                 {"run": "touch /v/fixed", "expect": "failure", "output": "Read-only"},
                 {"run": "rm -f /v/fixed", "expect": "failure", "output": "busy"},

@@ -2,7 +2,7 @@
 
 805d6d83/stored is its directory `results`, with each history.sqlite dumped as SQL. old-names.yaml
 and new-names.yaml are one scenario in the two spellings of the aliased fields. replays.json has
-the violations of each saved failure, and its digest under simulation version 19 unless that
+the violations of each saved failure, and its digest under simulation versions 19 and 20 unless that
 depends on the machine or on Maelstrom's envelope.
 """
 
@@ -53,7 +53,7 @@ class Project(unittest.TestCase):
         report = self.report(1, "run", *words)
         self.assertEqual(sorted({f"{each['invariant']}: {each['code']}" for each in report["violations"]}),
                          expected["violations"])
-        if "digest" in expected and report["simulation_version"] == 19:
+        if "digest" in expected and report["simulation_version"] in (19, 20):
             self.assertEqual(report["runs"][0]["digest"], expected["digest"])
 
     def test_the_failures_of_each_kind_of_system_still_fail(self):

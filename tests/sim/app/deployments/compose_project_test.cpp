@@ -10,7 +10,7 @@ namespace {
 // `services` and `rest` are JSON members, with backticks for quotes.
 Imported converted(const std::string& services, const ComposeOptions& options = {},
                    const std::string& rest = "") {
-  const auto model = deployments::parse_compose_output(deployments::replaced_all(
+  const auto model = deployments::parse_compose_output(reports::replaced(
       "{`name`: `p`, `services`: {" + services + '}' + (rest.empty() ? "" : ',' + rest) + '}', "`",
       "\""));
   REQUIRE(model);

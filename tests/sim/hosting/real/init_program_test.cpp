@@ -187,7 +187,8 @@ TEST_CASE("init says why it can write no scenario for a program, and writes none
       {"'python3 server.py'", "it ended (exit status 1)\n  output:\n"},
       {"'sleep 1'", "ended (exit status 0)"},
       {"'sleep 1000'", "does not listen on a TCP port"},
-      {"'python3 server.py local {data}/log'", "listens only on 127.0.0.1:6379"},
+      {"'python3 server.py local {data}/log' --set cluster.system.localhost=own",
+       "listens only on 127.0.0.1:6379"},
       {"'./server {port}'", "nothing is known as {port}"},
   };
   for (const Wrong& wrong : all) {

@@ -107,7 +107,7 @@ TEST_CASE("a script is told the name that it was called by, and memory is anothe
   Written written;
   (void)folder.run("{ program: \"sh -c 'touch /data/f /dev/shm/f; exec ./other'\" }",
                    "timeline: [{ label: w, at: 1s, wait: true }]", 1, &written);
-  CHECK(written.lines == std::vector<std::string>{"other", "2049", "2049", "26", "26"});
+  CHECK(written.lines == std::vector<std::string>{"other", "2050", "2050", "26", "26"});
 }
 
 TEST_CASE("nodes find each other by name, and nobody else") {

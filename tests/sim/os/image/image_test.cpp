@@ -232,7 +232,8 @@ TEST_CASE("an image that no engine has is missing, and the error says how to get
   const Workspace here;
   CHECK(error_in(here.open("kv:1")) ==
         "the image `kv:1` is missing (neither Docker nor Podman is installed): get it with `docker "
-        "pull kv:1`, or name an archive from `skopeo copy docker://kv:1 oci-archive:image.tar`");
+        "pull kv:1` or `docker compose build`, or name an archive from `skopeo copy docker://kv:1 "
+        "oci-archive:image.tar`");
   here.add_program("podman", "echo 'Error: kv:1: image not known' >&2; exit 125");
   check_has(error_in(here.open("kv:1")),
             "is missing (podman: Error: kv:1: image not known): get it with `podman pull kv:1`");
