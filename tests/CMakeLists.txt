@@ -182,7 +182,7 @@ rejoin_test("e2e/cluster: the published results that need few trials are reprodu
     rateless-iblt-4 raft-split-5 swim-suspicion)
 
 rejoin_test("e2e/cli: every example of --help works" TIER extended TARGETS rejoin rejoin-hunt
-  STEPS playground COMMAND python3 -B ${here}/e2e/cli/help_examples.py ${rejoin})
+  STEPS playground compose COMMAND python3 -B ${here}/e2e/cli/help_examples.py ${rejoin})
 rejoin_test("e2e/strategies: sync handlers in Python" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/strategies/handlers.py ${rejoin} Python)
 rejoin_test("e2e/strategies: the starter in Go" TIER extended TARGETS rejoin PACKAGES ${go}

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -39,6 +40,17 @@ class Handler(BaseHTTPRequestHandler):
         self.answer(200)
 HTTPServer(("", 8080), Handler).serve_forever()  # on the simulated network
 """
+# With -join, it sends its clients to that server.
+KV = SERVER.replace("data = {}", "import sys\ndata = {}").replace("HTTPServer((\"\", 8080)", """
+def redirect(self):
+    self.rfile.read(int(self.headers.get("Content-Length", 0)))
+    self.send_response(307)
+    self.send_header("Location", f"http://{sys.argv[4]}{self.path}")
+    self.end_headers()
+if "-join" in sys.argv:
+    __import__("socket").create_connection(sys.argv[4].split(":")).close()
+    Handler.do_GET = Handler.do_PUT = redirect
+HTTPServer(("", int(sys.argv[2]))""")
 STORE = Path(__file__).resolve().parents[2] / "oracles/defects/store.py"
 CLUSTER = '#!/bin/sh\nexec /usr/bin/python3 -S store.py "$(uname -n | tr -dc 0-9)" "$1"\n'
 
@@ -54,6 +66,7 @@ def prepare(home, example):
     history = LISTS if "list-append" in example else REGISTER
     files = {"history.edn": history, "store/latest/history.edn": history,
              "server": CLUSTER if "{peers}" in example else SERVER,
+             "kv": KV, "compose.yaml": "services: { kv: { image: kv, command: -p 8001 } }\n",
              "store.py": STORE.read_text(), "checker.py": "import sys\nsys.stdin.read()\nprint([])",
              ".config/fish/completions/other": "", ".local/share/man/man1/other": "",
              "bin/jq": "#!/bin/sh\npython3 -m json.tool", "bin/man": "#!/bin/sh\ngrep '^.TH'"}
@@ -100,6 +113,9 @@ class Examples(unittest.TestCase):
         found = examples()
         self.assertGreater(len(found), 40)
         for example in found:
+            if "--compose" in example and shutil.which("docker-compose") is None:
+                print("skipped: docker-compose is missing, and so is micromamba")
+                continue
             with self.subTest(example), tempfile.TemporaryDirectory() as home:
                 self.check(example, Path(home))
 
