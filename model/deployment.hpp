@@ -37,7 +37,7 @@ struct LeaderProbe {
   friend bool operator==(const LeaderProbe&, const LeaderProbe&) = default;
 };
 
-// What a node awaits of another before its first start.
+// The state of another node that a first start waits for.
 struct StartCondition {
   enum class Kind : std::uint8_t { started, healthy, completed };
   Kind kind = Kind::started;
@@ -48,7 +48,7 @@ struct StartCondition {
 // The exits after which a process is started again.
 enum class RestartPolicy : std::uint8_t { never, on_failure, always };
 
-// What a volume starts with, unless that is a file or a directory of the host.
+// The initial content of a volume, unless that is a file or a directory of the host.
 inline constexpr std::string_view kEmptyVolume = "empty";
 inline constexpr std::string_view kImageVolume = "image";
 

@@ -27,7 +27,7 @@ struct ProgramLife {
     std::string program{};  // path
     std::size_t threads = 0;
   };
-  // Of a connection or a datagram.
+  // The target of a connection or a datagram.
   struct Destination {
     std::string address{};   // with its port, or a name that does not resolve
     std::uint16_t port = 0;  // 0 for a name

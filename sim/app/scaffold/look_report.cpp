@@ -60,7 +60,7 @@ std::string processes_text(const sim::ProgramLife& life) {
   return all == 1 ? out.front() : reports::counted_of(all, "process") + ": " + shortened(out);
 }
 
-// What may be why nothing works: the nodes that tried some address in vain, or else what node-1
+// Shows why nothing may work: the nodes that tried some address in vain, or else what node-1
 // printed when it got a write.
 void add_trouble(const TrialRuns& trials, const ProgramLook& look, reports::Page& page) {
   constexpr std::size_t kNodesMax = 3;

@@ -59,7 +59,7 @@ struct ClusterSlot {
   std::function<bool(NodeId)> awaits_exit{};  // whether a step waits for the node to halt
   std::function<bool()> is_disturbed{};       // whether a fault is in force, or a node is down
   std::shared_ptr<real::Lan> lan{};           // made by the first machine of unmodified programs
-  // What the nodes have achieved since the run began, for `start-after`.
+  // The states that the nodes have reached since the run began, for `start-after`.
   std::set<std::pair<NodeId, StartCondition::Kind>> milestones{};
 };
 

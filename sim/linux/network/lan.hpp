@@ -1,4 +1,4 @@
-// What the machines of one cluster share: their names and addresses, and the loopback ports of
+// The state that a cluster's machines share: their names and addresses, and the loopback ports of
 // those that stand for processes of a single host.
 //
 // Invariants:
@@ -36,7 +36,7 @@ class Lan {
   [[nodiscard]] std::vector<IpAddress> addresses_of(std::string_view name) const;
   // Empty if no machine has the address.
   [[nodiscard]] std::string name_of(const IpAddress& address) const;
-  // What a program may call one node, besides its usual name and address: another name or address,
+  // The texts that identify one node besides its usual name and address: another name or address,
   // or `:PORT` on a shared localhost.
   [[nodiscard]] std::map<std::string, NodeId> other_names() const;
 

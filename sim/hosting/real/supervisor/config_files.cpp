@@ -96,7 +96,7 @@ std::string host_path_of(const std::string& path, const SystemOptions& options) 
   for (const auto& [place, volume] : volumes_of(options)) {
     if (!volume.shows_root) places[place] = volume.source;
   }
-  // Of nested ones, the innermost comes last.
+  // The innermost of nested mounts comes last.
   for (auto at = places.rbegin(); at != places.rend(); ++at) {
     const auto& [place, host] = *at;
     if (is_at_or_below(path, place)) return host.empty() ? "" : host + path.substr(place.size());
