@@ -40,7 +40,7 @@ class MountTable {
   // By partition.
   [[nodiscard]] const std::vector<DiskMount>& all() const { return mounts_; }
 
-  // Of a file with this name.
+  // The partition that a file with this name would be on.
   [[nodiscard]] Partition partition_at(const Dentry& directory, std::string_view name) const;
   // The mount of which the entry is the top. Null if there is none.
   [[nodiscard]] const DiskMount* mounted_at(const Dentry& entry) const;

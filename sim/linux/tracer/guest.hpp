@@ -130,7 +130,7 @@ class Guest {
   void let_go(::pid_t thread, GuestReply reply);
   // The random bytes that the next program finds at its beginning.
   void set_entropy(const std::array<std::uint64_t, 2>& entropy) { entropy_ = entropy; }
-  // Of the program that has started last.
+  // The vector of the program that started last.
   [[nodiscard]] const std::string& auxiliary_vector() const { return auxiliary_vector_; }
 
   // ---- Of a thread that stands still at a call ----

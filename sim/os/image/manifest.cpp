@@ -219,7 +219,7 @@ Result<Manifest> choose_among(const std::vector<Candidate>& all, const std::stri
     return tl::unexpected("is for " + join_words({platforms.begin(), platforms.end()}) +
                           ": pull or build it with `--platform linux/amd64`");
 
-  // Of the variants of one image, the lowest asks least of the processor.
+  // The lowest variant of an image needs the fewest processor features.
   const Candidate& chosen = *std::ranges::min_element(images, {}, &Candidate::variant);
   for (const Candidate& image : images) {
     const bool is_variant =

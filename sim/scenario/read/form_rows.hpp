@@ -55,7 +55,7 @@ Tree from(const T& value) {
   return member_tree(value.*Member);
 }
 
-// Of a text, or of a list or a map of texts.
+// Writes a member that is a text, or a list or a map of texts.
 template <auto Member, class T>
 Tree as_text(const T& value) {
   if constexpr (std::is_convertible_v<decltype(value.*Member), std::string>) {

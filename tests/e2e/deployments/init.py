@@ -139,11 +139,13 @@ class Etcd(InFolder):
             for n in (1, 2, 3)))
         self.rejoin(0, "init", "--procfile", "Procfile", "--set", "cluster.system.write=PUT :12379/v2/keys/{key}?value={value}",
                     "--set", "cluster.system.read=GET :12379/v2/keys/{key}")
-        self.assertEqual(self.answers(
-            "after: 3s, write: { key: key-1, via: node-1 }, expect: ok", "isolate: node-3, for: 8s",
+        # node-3 still answers while it is cut off from its peers, without the write that it has missed.
+        results = self.answers(
+            "after: 3s, write: { key: key-1, via: node-1 }, expect: ok", "partition: [[node-3], [others]], for: 8s",
             "after: 5s, write: { key: key-2, via: node-1 }, expect: ok", "after: 1s, read: { key: key-2, via: node-3 }",
-            "after: 5s, crash: { target: nodes, of: machine }, for: 2s", "after: 1s, read: { key: key-1, via: node-2 }",
-            "after: 10s, read: { keys: key-1..key-2, via: node-3 }")[-2:], ["value", "value"])
+            "after: 5s, crash: { target: nodes, of: machine }, for: 20s", "after: 1s, read: { key: key-1, via: node-2 }",
+            "after: 30s, read: { keys: key-1..key-2, via: node-3 }")
+        self.assertEqual(results, ["not-found", "no-answer", "value", "value"])
 
 
 class Compose(InFolder):

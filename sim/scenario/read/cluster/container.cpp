@@ -265,7 +265,7 @@ void read_variant_settings(ReadContext& in, const Tree& map, NodeVariant& out) {
     out.settings[entry.key] = read_text(in, entry.value, entry.key);
 }
 
-// Of the system that is being read.
+// The nodes of the system that is being read.
 std::vector<NodeId> own_nodes(const ClusterOptions& cluster) {
   return cluster.system.role.empty() ? lasting_nodes(cluster)
                                      : nodes_in_role(cluster, cluster.system.role);

@@ -1,4 +1,4 @@
-// What the tests of imported deployments share.
+// Helpers for the tests of imported deployments.
 #pragma once
 
 #include <algorithm>
