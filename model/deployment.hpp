@@ -11,6 +11,7 @@
 
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "model/requests.hpp"
 
 namespace rejoin {
 
@@ -24,16 +25,15 @@ struct ConfigFile {
   friend bool operator==(const ConfigFile&, const ConfigFile&) = default;
 };
 
-// At most one of `request`, `command` and `logged` is set. Patterns: model/text/pattern.hpp.
+// At most one of `request` and `logged` is set. Patterns: model/text/pattern.hpp.
 struct LeaderProbe {
-  std::string request{};
-  std::string command{};
-  std::string matches{};  // what their output must have, besides succeeding
+  RequestSpec request{};
+  std::string matches{};  // what its reply must have, besides succeeding
   Duration every = 1s;
   std::string logged{};
   std::string until{};  // the line that ends it; empty: another node logs `logged`
 
-  [[nodiscard]] bool empty() const { return request.empty() && command.empty() && logged.empty(); }
+  [[nodiscard]] bool empty() const { return request.empty() && logged.empty(); }
   friend bool operator==(const LeaderProbe&, const LeaderProbe&) = default;
 };
 

@@ -1,10 +1,11 @@
-// Requests for packet captures and core files of unmodified programs. While one lives, it applies
+// Requests for packet captures, core files and replies of unmodified programs. While one lives, it applies
 // to the runs of this thread.
 #pragma once
 
 #include <functional>
 #include <string>
 #include <vector>
+#include <utility>
 #include "model/ids.hpp"
 #include "model/time.hpp"
 
@@ -42,6 +43,25 @@ struct CoreRequest {
   std::string prefix{};      // of the paths, before .NAME.PID
   std::vector<File> files{};
   std::string error{};
+};
+
+// The replies to all requests of a run as they arrived, from which `init` derives rules.
+struct ReplyLog {
+  struct Entry {
+    NodeId node;
+    std::string name;  // `read`, `write.before`, `functions.cas`
+    std::string key{};
+    std::string value{};
+    // `404`, a gRPC status such as `NOT_FOUND`, `OK` or the code of a Redis error, or an exit
+    // status. Empty: there was no valid reply.
+    std::string status{};
+    std::vector<std::pair<std::string, std::string>> headers{};  // with names in lower case
+    std::string body{};     // JSON for gRPC, and the standard output of a command
+    std::string errors{};   // the standard error of a command
+    std::string failure{};  // why there was no valid reply
+    std::string first_bytes{};  // up to 64 that the server sent, before any decryption
+  };
+  std::vector<Entry> entries{};
 };
 
 }  // namespace rejoin::sim
