@@ -93,7 +93,7 @@ std::string try_ownership(const TrialRuns& trials, const SystemKeys& keys) {
 
 // A stale read here would be a bug for the search to report, and no mistake in the flags.
 std::string try_repaired(const TrialRuns& trials, const SystemKeys& keys) {
-  const std::string& request = trials.cluster().system.sharding.repaired.request;
+  const std::string& request = trials.cluster().system.sharding.repaired.request.request;
   const TrialRun run =
       trials.ask(keys, first_writes() +
                            "  - { stop: node-1, for: 1s }\ncheck: [no-stale-read-after-repair]\n");

@@ -11,6 +11,7 @@
 #include "model/roles.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/os/file.hpp"
+#include "sim/wire/proto_types.hpp"
 
 namespace rejoin::app {
 namespace {
@@ -33,6 +34,48 @@ void add_named_files(const Params& params, std::map<std::string, std::string>& o
   }
 }
 
+// Adds the commands of requests, the files of TLS, and the .proto files with their imports.
+void add_request_files(const SystemOptions& system, std::map<std::string, std::string>& out) {
+  if (!system.params.has("folder")) return;
+  const std::filesystem::path folder = system.params.get<std::string>("folder");
+  const auto add = [&](const std::string& words) {
+    Params params;
+    params.set("folder", folder.string());
+    params.set("words", words);
+    add_named_files(params, out);
+  };
+  const Requests& all = system.requests;
+  const Sharding& sharding = system.sharding;
+  std::vector<RequestSpec> specs = {all.ready,
+                                    all.read,
+                                    all.direct_read,
+                                    all.write,
+                                    all.remove,
+                                    sharding.owners,
+                                    sharding.repaired.request,
+                                    sharding.leave,
+                                    system.deployment.leader.request};
+  for (const auto& [name, spec] : all.functions) specs.push_back(spec);
+  for (const RequestSpec& spec : specs) {
+    add(spec.command);
+    for (const RequestSpec& before : spec.before) add(before.command);
+  }
+  if (all.tls) {
+    for (const std::string& file : {all.tls->ca, all.tls->certificate, all.tls->key})
+      add('"' + file + '"');
+  }
+  if (all.proto.empty()) return;
+  std::vector<std::string> paths;
+  for (const std::string& path : all.proto)
+    paths.push_back((folder / (path.starts_with("/app/") ? path.substr(5) : path)).string());
+  const auto types = sim::wire::ProtoTypes::from_files(paths);
+  if (!types) return;  // Reading the scenario reports that.
+  for (const auto& [path, text] : (*types)->sources()) {
+    const auto name = std::filesystem::path(path).lexically_normal().lexically_proximate(folder);
+    out[name.string()] = short_hash(text);
+  }
+}
+
 }  // namespace
 
 std::string short_hash(std::string_view bytes) {
@@ -43,7 +86,7 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
   std::map<std::string, std::string> out;
   for (const SystemOptions* const system : systems_in(schedule.cluster)) {
     const Deployment& deployment = system->deployment;
-    std::string words = deployment.driver + ' ' + deployment.leader.command;
+    std::string words = deployment.driver;
     for (const std::string& command : deployment.first_start) words += ' ' + command;
     for (const action::Inject& each : schedule.cluster.setup) {
       words += ' ' + each.params.get<std::string>("command");
@@ -52,10 +95,11 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
     for (const auto& [path, file] : deployment.container.files) words += " \"" + file.source + '"';
     for (const auto& [node, variant] : deployment.per_node)
       words += ' ' + variant.command + ' ' + variant.container.arguments;
-    words += ' ' + deployment.container.arguments + ' ' + system->sharding.leave.command;
+    words += ' ' + deployment.container.arguments;
     Params params = system->params;
     params.set("deployment", words);
     add_named_files(params, out);
+    add_request_files(*system, out);
   }
   for (const auto& mechanism : schedule.node.sync.mechanisms)
     add_named_files(mechanism.params, out);

@@ -16,6 +16,7 @@
 #include "sim/scenario/draw/features/feature_space.hpp"
 #include "sim/scenario/draw/machines.hpp"
 #include "sim/scenario/merge/pick.hpp"
+#include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/fields.hpp"
 #include "sim/scenario/read/read.hpp"
 #include "sim/scenario/read/write.hpp"
@@ -80,6 +81,7 @@ Values values_of(const Schedule& schedule) {
     add_params(below_system, system.params, spec->params, out);
   }
   for (const auto& [name, value] : system.settings) out[below_system + ".settings." + name] = value;
+  add_leaves(kSystem, write_form(kRequestsForm, system.requests), out);
   std::set<std::string> mechanisms;
   for (const auto& mechanism : schedule.node.sync.mechanisms) {
     mechanisms.insert(mechanism.name);

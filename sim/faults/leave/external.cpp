@@ -115,7 +115,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Kernel& kernel_;
   Agenda& agenda_;
   const Address host_;
-  const LeaveOrder order_;
+  const RequestSpec order_;
   const Duration timeout_;
   const Duration drain_max_;
   Phase phase_ = Phase::ordering;

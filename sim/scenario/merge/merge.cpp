@@ -9,6 +9,7 @@
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/text/strings.hpp"
+#include "sim/scenario/merge/request_value.hpp"
 #include "sim/scenario/merge/short_forms.hpp"
 #include "sim/scenario/merge/system_value.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
@@ -156,11 +157,34 @@ Tree merge_with_plugin(const Tree& base, const Tree& over, std::string_view key)
   return out;
 }
 
+// `out` is what merge_maps made of the role. Its keys may also stand below `program`.
+void merge_requests_of_role(const Tree& base, const Tree& over, Tree& out) {
+  for (const Entry& entry : over.entries) {
+    const Tree* const was = base.find(entry.key);
+    Tree* const merged = out.find(entry.key);
+    if (was == nullptr || merged == nullptr) continue;
+    if (same_name(entry.key, "program")) merge_requests_of_role(*was, entry.value, *merged);
+    if (!holds_requests(entry.key)) continue;
+    *merged = merge_requests(entry.key, *was, entry.value);
+    if (!same_name(entry.key, "functions")) continue;
+    // In a role, a function with a new request keeps its other fields.
+    for (const Entry& function : entry.value.entries) {
+      if (const Tree* const old = was->find(function.key))
+        merged->set(function.key, merge_request("", *old, function.value));
+    }
+  }
+}
+
 Tree merge_clusters(const Tree& base, const Tree& over, const Vocabulary& vocabulary) {
   Tree out = merge_with_plugin(base, over, "placement");
   const Tree* const was = base.find("system");
   const Tree* const is = over.find("system");
   if (was != nullptr && is != nullptr) out.set("system", merge_system(*was, *is, vocabulary));
+  if (base.find("roles") == nullptr || over.find("roles") == nullptr) return out;
+  for (const Entry& role : over.find("roles")->entries) {
+    if (const Tree* const old = base.find("roles")->find(role.key))
+      merge_requests_of_role(*old, role.value, *out.find("roles")->find(role.key));
+  }
   return out;
 }
 
@@ -298,6 +322,12 @@ void keep_implied_settings(const Tree& file, const std::vector<std::string>& pat
     if (i == 0 && is_one_of(path[0], {"nemesis"}) && is_one_of(path[1], {"faults"}) &&
         path.size() > 2 && was->is_map() && !has("preset") && !has("tolerates") && !has("faults"))
       is->set("preset", make_scalar("all", was->mark));
+    // One field of a function leaves the others alone.
+    if (i > 1 && is_one_of(path[0], {"cluster"}) && is_one_of(path[1], {"system"}) &&
+        is_one_of(path[i - 1], {"functions"})) {
+      *is = merge_request("", *was, *is);
+      return;
+    }
     // A distribution replaces another one, but not its own `floor`, `cap` and other parameters.
     if (has_shape(*is) && has(path[i + 1])) {
       Tree kept = *was;

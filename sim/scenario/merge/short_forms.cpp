@@ -29,10 +29,6 @@ std::string_view implied_key(std::string_view section, std::string_view key, con
   if (same_name(section, "require") && !is_word(value, "any") && !has_any(over, {"equals"}))
     return better_of(normal_name(key)) == Better::more ? "at-least" : "at-most";
   if (same_name(section, "when") && same_name(key, "logged")) return "pattern";
-  if (same_name(key, "owners") && is_request(value.text)) return "request";
-  if (same_name(key, "leader") && has_any(over, {"every", "output"}) &&
-      !has_any(over, {"request", "run", "logged"}))
-    return is_request(value.text) ? "request" : "run";
   return "";
 }
 

@@ -5,6 +5,7 @@
 
 #include "model/params.hpp"
 #include "model/system.hpp"
+#include "sim/scenario/merge/request_value.hpp"
 #include "sim/scenario/merge/short_forms.hpp"
 
 namespace rejoin::sim {
@@ -83,6 +84,10 @@ Tree merge_system(const Tree& base, const Tree& over, const Vocabulary& vocabula
       if (!params.empty()) was.erase(params.front().name);
     }
     Tree* const old = was.find(entry.key);
+    if (old != nullptr && holds_requests(entry.key)) {
+      set(was, {entry.key, entry.mark, merge_requests(entry.key, *old, entry.value)});
+      continue;
+    }
     if (old != nullptr) write_out_short_form("system", entry.key, *old, entry.value);
     const bool are_maps = old != nullptr && old->is_map() && entry.value.is_map();
     if (are_maps && !is_pick(*old) && !is_pick(entry.value)) {

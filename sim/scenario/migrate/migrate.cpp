@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/lookalikes.hpp"
+#include "model/text/strings.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
 #include "sim/scenario/migrate/relocation.hpp"
 
@@ -102,6 +103,63 @@ void keep_plain_machines(Tree& file) {
   });
 }
 
+// Calls `visit` with the `functions` of each system.
+template <class Visit>
+void for_each_functions(Tree& file, const Visit& visit) {
+  for_each_system(file, [&visit](Tree& system) {
+    for (Tree* const map : {&system, system.find("program")}) {
+      if (map != nullptr && map->find("functions") != nullptr) visit(*map->find("functions"));
+    }
+  });
+}
+
+// Earlier versions saved `functions` as one text, with lines such as `cas: REQUEST` and
+// `cas.false-if: 412`. Returns the map, which keeps that text, or a null tree for any other text.
+Tree functions_of_lines(const std::string& lines, const Mark& mark) {
+  Tree out = make_map({}, mark);
+  for (const std::string& line : split_at(lines, "\n")) {
+    if (line.empty()) continue;
+    const std::string path = line.substr(0, line.find(": "));
+    if (path.size() == line.size() || path.find(' ') != std::string::npos) return {};
+    const std::string name = path.substr(0, path.find('.'));
+    const std::string field = name == path ? "request" : path.substr(name.size() + 1);
+    Tree value =
+        make_scalar(std::string(trimmed(std::string_view(line).substr(path.size() + 1))), mark);
+    value.quoted = true;
+    if (out.find(name) == nullptr) out.set(name, make_map({}, mark));
+    Tree& function = *out.find(name);
+    if (Tree* const first = function.find(field)) {
+      if (!first->is_list()) *first = make_list({*first}, mark);
+      first->items.push_back(std::move(value));
+    } else {
+      function.set(field, std::move(value));
+    }
+  }
+  out.text = lines;
+  return out;
+}
+
+void split_functions(Tree& functions) {
+  if (!functions.is_scalar()) return;
+  Tree map = functions_of_lines(functions.text, functions.mark);
+  if (map.is_map()) functions = std::move(map);
+}
+
+bool is_same_tree(const Tree& one, const Tree& other) {
+  const auto is_same_entry = [](const Entry& a, const Entry& b) {
+    return a.key == b.key && is_same_tree(a.value, b.value);
+  };
+  return one.text == other.text && std::ranges::equal(one.items, other.items, is_same_tree) &&
+         std::ranges::equal(one.entries, other.entries, is_same_entry);
+}
+
+// Undoes split_functions, unless an override has changed the map since.
+void join_functions(Tree& functions) {
+  if (functions.is_map() && !functions.text.empty() &&
+      is_same_tree(functions, functions_of_lines(functions.text, {})))
+    functions = make_scalar(functions.text, functions.mark);
+}
+
 // Names that look like a range, such as `key-1-key-2`, used to be written without quotes.
 void quote_keys(Tree& keys) {
   if (Tree* const inner = keys.find("keys")) quote_keys(*inner);
@@ -141,6 +199,7 @@ Tree migrate(Tree tree, const std::string& file, bool is_base, std::vector<std::
   migrate_file::check_format(tree, problems, notes);
   use_current_names(tree, problems);
   relocate_saved_failure(tree, file, notes);
+  migrate_file::for_each_functions(tree, migrate_file::split_functions);
   if (!is_base) {
     migrate_file::start_without_waiting(tree);
     migrate_file::keep_plain_machines(tree);
@@ -151,6 +210,7 @@ Tree migrate(Tree tree, const std::string& file, bool is_base, std::vector<std::
 }
 
 Tree hashed_form(Tree file) {
+  migrate_file::for_each_functions(file, migrate_file::join_functions);
   use_old_names(file);
   if (Tree* const timeline = file.find("timeline")) {
     migrate_file::unquote_keys(*timeline);

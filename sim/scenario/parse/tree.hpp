@@ -48,7 +48,7 @@ struct Entry;
 struct Tree {
   enum class Kind : std::uint8_t { null, scalar, list, map };
   Kind kind = Kind::null;
-  std::string text;             // of a scalar
+  std::string text;             // of a scalar, or of the one that migration made this map of
   bool quoted = false;          // of a scalar
   bool defines_anchor = false;  // of an entry's value: it or a part of it has a YAML anchor
   bool is_migrated = false;     // Migration has added this value, or its quotes.
@@ -100,7 +100,7 @@ template <class Row>
 // Letters, digits, `-` and `_`, at most kLabelMax of them.
 inline constexpr std::size_t kLabelMax = 64;
 [[nodiscard]] bool is_label(std::string_view text);
-// Whether it has the form of `GET :8008/primary` or `redis :6379 ROLE`.
+// Whether it has the form of `GET :8008/primary` or `redis :6379 ROLE`, or so with `grpc` or `s3`.
 [[nodiscard]] bool is_request(std::string_view text);
 // What was found, for messages: `5` in backticks, `a list`, `a map`, `nothing`.
 [[nodiscard]] std::string found(const Tree& tree);

@@ -341,7 +341,7 @@ std::optional<Tree> parse_override(const Override& change, Problems& problems) {
   // YAML would read the JSON body of a request as a map.
   const std::string_view text = change.value;
   if (is_request(text) && is_label(text.substr(0, text.find(' '))) &&
-      text.find_first_of("0123456789") == text.find(':') + 1)
+      text.find_first_of("0123456789", text.find(' ')) == text.find(':') + 1)
     return make_scalar(change.value, {source});
   return parse(source, with_joined_surrogates(change.value), problems);
 }

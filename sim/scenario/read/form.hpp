@@ -70,6 +70,9 @@ inline Choices choices_of(StartCondition::Kind /*any*/) {
 inline Choices choices_of(Step::Origin /*any*/) {
   return {"file", "nemesis"};
 }
+inline Choices choices_of(ValueEncoding /*any*/) {
+  return {"auto", "plain", "base64", "hex", "json"};
+}
 inline Choices choices_of(Consistency /*any*/) {
   return {kConsistencyNames.begin(), kConsistencyNames.end()};
 }

@@ -108,6 +108,14 @@ void read_entries(ReadContext& in, const Tree& map, std::string_view called, con
   }
 }
 
+// Skips the keys that the form does not have.
+template <class T>
+void read_known(ReadContext& in, const Tree& map, const Form<T>& form, T& out) {
+  for (const Entry& entry : map.entries) {
+    if (const FormKey<T>* const key = find_named(form, entry.key)) key->read(in, entry, out);
+  }
+}
+
 // Also reports the required keys that are missing, at `at` or else at the map.
 template <class T>
 void read_form(ReadContext& in, const Tree& map, std::string_view called, const Form<T>& form,

@@ -445,8 +445,10 @@ Params read_params(ReadContext& in, const Tree& value, const Vocabulary::Plugin&
       std::vector<std::string> known;
       for (const ParamSpec& each : plugin.params) known.push_back(written_name(each.name));
       if (plugin.takes_settings) known.emplace_back("settings");
-      if (plugin.name == "program")
+      if (plugin.name == "program") {
         known = known_keys(kDeploymentForm, known_keys(kShardingForm, std::move(known)));
+        known = known_keys(kRequestsForm, std::move(known));
+      }
       if (plugin.takes_settings && !in.schedule.cluster.roles.empty())
         known = known_keys(kRoleForm, std::move(known));
       unknown_key(in, entry, "`" + plugin.name + "`", known);

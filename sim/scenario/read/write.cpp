@@ -8,6 +8,7 @@
 #include "model/roles.hpp"
 #include "sim/scenario/migrate/migrate.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
+#include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/fields.hpp"
 #include "sim/scenario/read/print.hpp"
 #include "sim/scenario/read/read.hpp"
@@ -267,12 +268,12 @@ Tree as_tree(const Schedule& schedule, const Vocabulary* vocabulary) {
 Tree system_tree(const SystemOptions& system, const Vocabulary* vocabulary) {
   const Tree plugin = plugin_tree(system.name, system.params,
                                   vocabulary == nullptr ? nullptr : &vocabulary->systems);
-  if (system.settings.empty()) return plugin;
+  if (system.settings.empty() && system.requests == Requests{}) return plugin;
   Tree out = make_map({});
   const bool is_named = plugin.is_scalar();
   out.set(system.name, is_named ? make_map({}) : plugin.entries.front().value);
-  out.find(system.name)->set("settings", texts_tree(system.settings));
-  return out;
+  if (!system.settings.empty()) out.find(system.name)->set("settings", texts_tree(system.settings));
+  return write_form(kRequestsForm, system.requests, std::move(out));
 }
 
 }  // namespace rejoin::sim

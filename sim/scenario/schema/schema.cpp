@@ -237,11 +237,14 @@ Json system_map(const Vocabulary& vocabulary, const Types& types) {
       keys.emplace_back("settings",
                         described({{"type", "object"}}, "Free-form settings passed to the system"));
     }
+    if (plugin.name == "program") {
+      for (auto& [name, type] : with_rows(kRequestsForm, types)) params["properties"][name] = type;
+    }
     std::vector<Json> ways = {nothing(), std::move(params)};
     if (!plugin.params.empty()) ways.push_back(schema::of(plugin.params.front()));
     keys.emplace_back(plugin.name, described(any_of(std::move(ways)), plugin.help));
   }
-  keys = with_rows(kShardingForm, types, std::move(keys));
+  keys = with_rows(kShardingForm, types, with_rows(kRequestsForm, types, std::move(keys)));
   Json map = schema::map_of(with_rows(kDeploymentForm, types, std::move(keys)));
   map["additionalProperties"] = true;
   map["minProperties"] = 1;
@@ -252,19 +255,30 @@ Json named(Json value) {
   return {{"type", "object"}, {"additionalProperties", std::move(value)}};
 }
 
+void add_request_types(Types& types) {
+  const auto text_or = [](Json map) { return any_of({ref("text"), std::move(map)}); };
+  types["lines"] = one_or_list(ref("text"));
+  types["headers"] = any_of({types.at("lines"), named(ref("text"))});
+  types["encoding"] = enum_type<ValueEncoding>();
+  types["before"] = text_or(of_form(kBeforeForm, types));
+  types["request"] = text_or(of_form(kRequestForm, types));
+  types["functions"] = text_or(named(text_or(of_form(kFunctionForm, types))));
+  const Properties request = with_rows(kRequestForm, types);
+  types["repair-claim"] = text_or(of_form(kRepairClaimForm, types, kNoAliases, request));
+  types["leader-probe"] = text_or(of_form(kLeaderProbeForm, types, kNoAliases, request));
+  types["tls"] = any_of({{{"const", "none"}}, of_form(kTlsForm, types)});
+  types["s3"] = any_of({{{"const", "none"}}, of_form(kS3Form, types)});
+}
+
 void add_system_types(const Vocabulary& vocabulary, Types& types) {
   types["named-texts"] = named(string_type());
   types["answers"] = one_or_list(types.at("label"));
-  types["owners-request"] = any_of({string_type(), of_form(kOwnersRequestForm, types)});
-  types["repair-claim"] = any_of({string_type(), of_form(kRepairClaimForm, types)});
-  types["leave-order"] = any_of({string_type(), of_form(kLeaveOrderForm, types)});
   types["files"] = named(of_form(kConfigFileForm, types));
   types["mounts"] = any_of({types.at("strings"), types.at("named-texts")});
   types["restart-policy"] = {{"enum", choices_of(RestartPolicy{})}};
   types["start-after"] = any_of({types.at("strings"), types.at("named-texts")});
   types["ports"] = named({{"type", "integer"}});
   types["per-node"] = named(of_form(kNodeVariantForm, types));
-  types["leader-probe"] = any_of({string_type(), of_form(kLeaderProbeForm, types)});
   types["system"] = any_of({one_of(names_of(vocabulary.systems)), system_map(vocabulary, types)});
   Json role = of_form(kRoleForm, types);
   role["additionalProperties"] = true;
@@ -533,6 +547,7 @@ Json nemesis(const Vocabulary& vocabulary, Types& types) {
 
 std::string json_schema(const Vocabulary& vocabulary) {
   Types types = plain_types();
+  add_request_types(types);
   add_system_types(vocabulary, types);
   add_network_types(types);
   types["topology"] = topology(types);

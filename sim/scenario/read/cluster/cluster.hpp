@@ -24,9 +24,13 @@ extern const Form<LatencyOptions::Bucket> kBucketForm;
 extern const Form<Preload> kPreloadForm;
 extern const Form<Role> kRoleForm;
 extern const Form<Sharding> kShardingForm;
-extern const Form<OwnersRequest> kOwnersRequestForm;
 extern const Form<RepairClaim> kRepairClaimForm;
-extern const Form<LeaveOrder> kLeaveOrderForm;
+extern const Form<Requests> kRequestsForm;
+extern const Form<RequestSpec> kRequestForm;
+extern const Form<RequestSpec> kFunctionForm;
+extern const Form<RequestSpec> kBeforeForm;
+extern const Form<TlsSettings> kTlsForm;
+extern const Form<S3Settings> kS3Form;
 extern const Form<TopologyOptions> kTopologyForm;
 extern const Form<TopologyOptions::Site> kSiteForm;
 extern const Form<TopologyOptions::Link> kSiteLinkForm;
@@ -56,6 +60,17 @@ void read_preload(ReadContext& in, const Tree& map);
 
 void read_systems(ReadContext& in, const Tree& cluster);
 void check_role(ReadContext& in, const Mark& mark, const std::string& name);
+
+// A text, `none`, or a map. `name` is its path below the system, such as `functions.cas`. The
+// caller reads the keys in `others`; `logged` among them is an alternative to `request` and `run`.
+[[nodiscard]] RequestSpec read_request(ReadContext& in, const Tree& value, const std::string& name,
+                                       const Form<RequestSpec>& form = kRequestForm,
+                                       const std::vector<std::string>& others = {});
+// In the short form if that says everything. An empty request gives a null tree.
+[[nodiscard]] Tree request_tree(const RequestSpec& spec,
+                                const Form<RequestSpec>& form = kRequestForm);
+// Checks the `run` of a request that has no key and no value. `spec` was read from `map`.
+void check_probe_command(ReadContext& in, const Tree& map, const RequestSpec& spec);
 
 void read_sharding(ReadContext& in, const Tree& keys, SystemOptions& out);
 

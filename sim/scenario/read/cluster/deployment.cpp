@@ -26,20 +26,16 @@ void read_processes(ReadContext& in, const Tree& map, Deployment& out) {
 
 void read_leader(ReadContext& in, const Tree& value, Deployment& deployment) {
   LeaderProbe& out = deployment.leader;
-  if (value.is_scalar()) {
-    if (is_request(value.text)) {
-      out.request = value.text;
-    } else {
-      out.command = read_command(in, value, "leader");
-    }
+  if (value.is_scalar() && value.text != "none" && !is_request(value.text)) {
+    out.request.command = read_command(in, value, "leader");
     return;
   }
-  if (!want_map(in, value, "leader")) return;
-  read_form(in, value, "`leader`", kLeaderProbeForm, out);
-  if (!out.request.empty() + !out.command.empty() + !out.logged.empty() != 1) {
-    return in.problems.add(value.mark, "`leader` needs one of `request`, `run` and `logged`");
-  }
-  for (const std::string key : {"output", "every", "until"}) {
+  const std::size_t problems = in.problems.size();
+  out.request = read_request(in, value, "leader", kRequestForm, known_keys(kLeaderProbeForm));
+  read_known(in, value, kLeaderProbeForm, out);
+  if (in.problems.size() != problems) return;
+  check_probe_command(in, value, out.request);
+  for (const std::string key : {"every", "until"}) {
     if (value.find(key) == nullptr || (key == "until") != out.logged.empty()) continue;
     in.problems.add(
         value.find(key)->mark,
@@ -54,6 +50,14 @@ void read_leader(ReadContext& in, const Tree& value, Deployment& deployment) {
   }
   if (out.every < 10ms)
     in.problems.add(mark_of(value, "every", value.mark), "`every` must be at least 10ms");
+}
+
+Tree leader_tree(const Deployment& deployment) {
+  const LeaderProbe& probe = deployment.leader;
+  Tree map = write_form(kLeaderProbeForm, probe, write_form(kRequestForm, probe.request));
+  if (map.entries.size() != 1 || probe.request.empty()) return map;
+  const Tree& text = map.entries.front().value;
+  return is_request(text.text) == probe.request.command.empty() ? text : map;
 }
 
 }  // namespace
@@ -74,11 +78,10 @@ const Form<Deployment> kDeploymentForm = with_container_keys({
     {"leader", "leader-probe",
      "How to tell whether a node leads: a request such as GET :8008/primary, a command, or a map. "
      "Of several leaders, `leader` is the newest",
-     by<read_leader>,
-     [](const Deployment& deployment) { return write_form(kLeaderProbeForm, deployment.leader); }},
+     by<read_leader>, leader_tree},
     {"driver", "string",
-     "Your client program, which runs on a machine of each client and reaches the nodes over the "
-     "network",
+     "Your client program, which runs on a machine of each client, reaches the nodes over the "
+     "network, and gets each operation that has no request",
      [](ReadContext& in, const Entry& entry, Deployment& out) {
        out.driver = read_command(in, entry.value, "driver");
      },
@@ -90,14 +93,8 @@ const Form<Deployment> kDeploymentForm = with_container_keys({
      variants_tree},
 });
 
+// Besides the keys of a request, whose `output` it replaces.
 const Form<LeaderProbe> kLeaderProbeForm = {
-    {"request", "string", "An HTTP or Redis request that succeeds on the leader",
-     into<&LeaderProbe::request>, as_text<&LeaderProbe::request>},
-    {"run", "string", "A command that succeeds on the leader",
-     [](ReadContext& in, const Entry& entry, LeaderProbe& out) {
-       out.command = read_command(in, entry.value, "run");
-     },
-     as_text<&LeaderProbe::command>},
     {"output", "string", "A pattern that the reply or the output must also contain",
      into<&LeaderProbe::matches>, as_text<&LeaderProbe::matches>},
     member<&LeaderProbe::every>("every", "duration",

@@ -6,6 +6,7 @@
 
 #include "model/command_words.hpp"
 #include "model/system.hpp"
+#include "sim/scenario/merge/request_value.hpp"
 #include "sim/scenario/merge/system_value.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/form_rows.hpp"
@@ -32,28 +33,18 @@ bool has_requests(const Tree& system) {
   });
 }
 
-// Whether two values of `leader` are different kinds of probe.
-bool probes_differ(const Tree& one, const Tree& other) {
-  const auto kind_of = [](const Tree& probe) -> std::string_view {
-    for (const std::string_view kind : {"request", "run", "logged"}) {
-      if (probe.find(kind) != nullptr) return kind;
-    }
-    return {};
-  };
-  return !kind_of(one).empty() && !kind_of(other).empty() && kind_of(one) != kind_of(other);
-}
-
-// The role's own keys, and those of `cluster.system` that it lacks. Maps merge one level deep.
+// The role's own keys, and those of `cluster.system` that it lacks. Maps merge one level deep, and
+// requests as they do with `extends`.
 Tree with_shared(Tree own, const Tree& shared, bool holds_data) {
   for (const Entry& entry : shared.entries) {
     Tree* const value = own.find(entry.key);
-    if (same_name(entry.key, "leader") &&
-        (value == nullptr ? !holds_data : probes_differ(*value, entry.value)))
-      continue;
+    if (same_name(entry.key, "leader") && value == nullptr && !holds_data) continue;
     if (value == nullptr) {
       own.entries.push_back(entry);
     } else if (value->kind == Tree::Kind::null) {
       *value = entry.value;
+    } else if (holds_requests(entry.key)) {
+      *value = merge_requests(entry.key, entry.value, *value);
     } else if (value->is_map() && !is_pick(*value) && !is_pick(entry.value)) {
       for (const Entry& part : entry.value.entries) {
         if (value->find(part.key) == nullptr) value->entries.push_back(part);
@@ -269,6 +260,7 @@ void add_deployments(const Schedule& schedule, Tree& file, const Vocabulary* voc
   const auto with_system = [vocabulary](const SystemOptions& system, Tree out) {
     const Tree named = system_tree(system, vocabulary);
     out.set(system.name, named.is_scalar() ? make_map({}) : named.entries.front().value);
+    out = write_form(kRequestsForm, system.requests, std::move(out));
     out = write_form(kShardingForm, system.sharding, std::move(out));
     return write_form(kDeploymentForm, system.deployment, std::move(out));
   };

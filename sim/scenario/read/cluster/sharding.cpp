@@ -11,38 +11,47 @@ namespace rejoin::sim {
 namespace {
 
 void read_owners(ReadContext& in, const Tree& value, Sharding& out) {
-  if (value.is_scalar()) out.owners.request = value.text;
-  read_entries(in, value, "`owners`", kOwnersRequestForm, out.owners);
-  if (!is_request(out.owners.request))
-    wrong(in, value, "owners", "a request such as \"GET :8080/owners/{key}\"");
+  if (!value.is_map() && !is_request(value.text))
+    return wrong(in, value, "owners", "a request such as \"GET :8080/owners/{key}\"");
+  out.owners = read_request(in, value, "owners");
 }
 
 void read_repaired(ReadContext& in, const Tree& value, Sharding& out) {
   RepairClaim& claim = out.repaired;
   claim.is_ready = value.text == "ready";
-  if (is_request(value.text)) claim.request = value.text;
-  read_entries(in, value, "`repaired`", kRepairClaimForm, claim);
-  if (!claim.is_ready && claim.request.empty() == claim.logged.empty()) {
+  if (claim.is_ready) return;
+  if (!value.is_map() && !is_request(value.text)) {
     return wrong(in, value, "repaired",
                  "one of `ready`, a request such as \"GET :8080/synced\", and { logged: PATTERN }");
   }
+  claim.request = read_request(in, value, "repaired", kRequestForm, known_keys(kRepairClaimForm));
+  read_known(in, value, kRepairClaimForm, claim);
   if (claim.logged.empty()) return;
   const std::string problem = problem_of_pattern(claim.logged, in.schedule.cluster.system);
   if (!problem.empty()) in.problems.add(mark_of(value, "logged", value.mark), problem);
 }
 
+Tree repaired_tree(const Sharding& sharding) {
+  const RepairClaim& claim = sharding.repaired;
+  if (claim.is_ready) return make_scalar("ready");
+  return claim.logged.empty() ? request_tree(claim.request) : write_form(kRepairClaimForm, claim);
+}
+
 void read_leave(ReadContext& in, const Tree& value, Sharding& out) {
-  if (is_request(value.text)) out.leave.request = value.text;
-  read_entries(in, value, "`leave`", kLeaveOrderForm, out.leave);
-  if (out.leave.request.empty() == out.leave.command.empty())
-    wrong(in, value, "leave", "either a request such as \"POST :8080/drain\", or { run: COMMAND }");
+  if (!value.is_map() && !is_request(value.text)) {
+    return wrong(in, value, "leave",
+                 "either a request such as \"POST :8080/drain\", or { run: COMMAND }");
+  }
+  out.leave = read_request(in, value, "leave");
+  check_probe_command(in, value, out.leave);
 }
 
 }  // namespace
 
 const Form<Sharding> kShardingForm = {
     {"not-owner", "answers",
-     "With `cluster.replication`: the HTTP statuses or Redis errors by which a direct read says "
+     "With `cluster.replication`: the statuses, error codes or conditions by which a direct read "
+     "says "
      "that the node does not own the key (default: 421)",
      [](ReadContext& in, const Entry& entry, Sharding& out) {
        for (const Tree& item : one_or_many(entry.value))
@@ -54,51 +63,28 @@ const Form<Sharding> kShardingForm = {
        for (const std::string& each : sharding.not_owner) out.items.push_back(make_scalar(each));
        return out;
      }},
-    {"owners", "owners-request",
+    {"owners", "request",
      "With `cluster.replication`: a request whose reply names the owners of a key, such as GET "
      ":8080/owners/{key}",
-     by<read_owners>,
-     [](const Sharding& sharding) { return write_form(kOwnersRequestForm, sharding.owners); }},
+     by<read_owners>, [](const Sharding& sharding) { return request_tree(sharding.owners); }},
     {"repaired", "repair-claim",
      "How a node claims to have caught up after its start: `ready`, a request that succeeds, or "
      "{ logged: PATTERN }",
-     by<read_repaired>,
-     [](const Sharding& sharding) {
-       return sharding.repaired.is_ready ? make_scalar("ready")
-                                         : write_form(kRepairClaimForm, sharding.repaired);
-     }},
-    {"leave", "leave-order",
+     by<read_repaired>, repaired_tree},
+    {"leave", "request",
      "How the step `leave` tells a node to hand over its data: a request, or { run: COMMAND } "
      "(default: SIGTERM)",
-     by<read_leave>,
-     [](const Sharding& sharding) { return write_form(kLeaveOrderForm, sharding.leave); }},
+     by<read_leave>, [](const Sharding& sharding) { return request_tree(sharding.leave); }},
     member<&Sharding::notices_after>(
         "notices-after", "duration",
         "How long the system takes to treat a dead node as gone; `nemesis.tolerates` draws shorter "
         "and longer outages"),
 };
 
-const Form<OwnersRequest> kOwnersRequestForm = {
-    member<&OwnersRequest::request>("request", "string", "An HTTP or Redis request with {key}"),
-    member<&OwnersRequest::output>(
-        "output", "string",
-        "A JSON pointer to the owners, or `reply`, if several parts name nodes"),
-};
-
+// Besides the keys of a request.
 const Form<RepairClaim> kRepairClaimForm = {
-    member<&RepairClaim::request>("request", "string",
-                                  "A request that succeeds once the node has caught up"),
     member<&RepairClaim::logged>("logged", "string",
-                                 "A pattern of the line that the node then logs"),
-};
-
-const Form<LeaveOrder> kLeaveOrderForm = {
-    member<&LeaveOrder::request>("request", "string", "A request to the node that leaves"),
-    {"run", "string", "A command that runs on the node that leaves",
-     [](ReadContext& in, const Entry& entry, LeaveOrder& out) {
-       out.command = read_command(in, entry.value, "run");
-     },
-     from<&LeaveOrder::command>},
+                                 "A pattern of the line that a node logs once it has caught up"),
 };
 
 void read_sharding(ReadContext& in, const Tree& keys, SystemOptions& out) {

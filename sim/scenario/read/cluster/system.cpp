@@ -4,6 +4,7 @@
 #include "model/listing.hpp"
 #include "model/outside.hpp"
 #include "model/system.hpp"
+#include "model/text/strings.hpp"
 #include "sim/scenario/merge/system_value.hpp"
 #include "sim/scenario/parse/builtin.hpp"
 #include "sim/scenario/parse/on_disk.hpp"
@@ -11,7 +12,6 @@
 #include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/fields.hpp"
 #include "sim/scenario/read/form_rows.hpp"
-#include "sim/scenario/read/timeline/timeline.hpp"
 #include "sim/scenario/read/values.hpp"
 
 namespace rejoin::sim {
@@ -45,34 +45,20 @@ Tree as_lines(const Entry& param, Problems& problems) {
   return out;
 }
 
-// `functions` of a program: `cas: REQUEST`, or `cas.FIELD: VALUE` for each field and list item.
-Tree as_function_lines(const Tree& value, const std::vector<std::string>& custom,
-                       Problems& problems) {
-  if (!value.is_map() || is_pick(value)) return value;
-  Tree out = make_scalar("", value.mark);
-  out.quoted = true;
-  const auto add = [&](const std::string& name, const Tree& item) {
-    const std::string text = item.text.substr(0, item.text.find_last_not_of('\n') + 1);
-    if (!item.is_scalar() || text.find('\n') != std::string::npos) {
-      problems.add(item.mark, "`functions." + name + "` must be one line of text",
-                   "put it in quotes, or fold it with `>-` and indent all lines alike");
-    }
-    append_item(out.text, name + ": " + text, "\n");
-  };
-  for (const Entry& function : value.entries) {
-    const bool is_custom = std::ranges::count(custom, normal_name(function.key)) != 0;
-    if (is_ignored(function.key) && !is_custom) continue;  // no workload calls it
-    if (is_custom) add(function.key + ".custom", make_scalar("true"));
-    if (!function.value.is_map()) add(function.key, function.value);
-    for (const Entry& field : function.value.entries) {
-      if (is_ignored(field.key)) continue;
-      const std::string name = function.key + '.' + field.key;
-      if (!field.value.is_list()) add(name, field.value);
-      for (const Tree& item : field.value.items) add(name, item);
-    }
+// The deepest entry of the path with which a problem starts, as in "`write.before` has ...".
+const Mark& mark_of_problem(const Tree& system, std::string_view says, const Mark& fallback) {
+  if (says.starts_with("on node-")) says.remove_prefix(says.find(' ', 3) + 1);
+  if (!says.starts_with('`')) return fallback;
+  const Mark* out = &fallback;
+  const Tree* map = &system;
+  for (const std::string& key : split_at(std::string(says.substr(1, says.find('`', 1) - 1)), ".")) {
+    const auto entry = std::ranges::find_if(
+        map->entries, [&key](const Entry& each) { return same_name(each.key, key); });
+    if (entry == map->entries.end()) break;
+    out = &entry->mark;
+    map = &entry->value;
   }
-  if (out.text.empty()) out.text = "none";
-  return out;
+  return *out;
 }
 
 }  // namespace
@@ -103,6 +89,7 @@ void read_system(ReadContext& in, const Tree& value) {
   Tree params = make_map({}, system.mark);
   const Tree* settings = nullptr;
   Tree deployment = make_map({}, system.mark);
+  Tree requests = make_map({}, system.mark);
   Tree sharding = make_map({}, system.mark);
   if (named.value.kind != Tree::Kind::null) {
     if (plugin->params.empty()) {
@@ -122,10 +109,8 @@ void read_system(ReadContext& in, const Tree& value) {
     } else if (find_named(kShardingForm, entry.key) != nullptr &&
                find_named(plugin->params, entry.key) == nullptr) {
       if (entry.value.text != "none") sharding.entries.push_back(entry);
-    } else if (plugin->name == "program" && same_name(entry.key, "functions")) {
-      params.entries.push_back(
-          {entry.key, entry.mark,
-           as_function_lines(entry.value, custom_operations(in.file), in.problems)});
+    } else if (plugin->name == kProgramSystem && find_named(kRequestsForm, entry.key) != nullptr) {
+      requests.entries.push_back(entry);
     } else if (plugin->name == kProgramSystem && entry.key == "environment" &&
                (entry.value.is_list() || (entry.value.is_map() && !is_pick(entry.value)))) {
       wrong(in, entry.value, "environment", "one text, such as \"MODE=fast NAME='a b'\"");
@@ -151,14 +136,10 @@ void read_system(ReadContext& in, const Tree& value) {
   if (const Tree* const variants = deployment.find("per-node")) declare_settings(in, *variants);
   read_entries(in, deployment, "`program`", kDeploymentForm, out.deployment);
   read_sharding(in, sharding, out);
-  deployment.entries.insert(deployment.entries.end(), sharding.entries.begin(),
-                            sharding.entries.end());
+  read_known(in, requests, kRequestsForm, out.requests);
   if (!in.problems.empty() || !plugin->problem) return;
   if (const auto problem = plugin->problem(out.params, in.schedule)) {
-    const auto about = std::ranges::find_if(deployment.entries, [&problem](const Entry& entry) {
-      return problem->says.starts_with('`' + entry.key + '`');
-    });
-    in.problems.add(about == deployment.entries.end() ? named.mark : about->mark,
+    in.problems.add(mark_of_problem(system, problem->says, named.mark),
                     "`" + plugin->name + "`: " + problem->says);
   }
 }
