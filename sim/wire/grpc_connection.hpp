@@ -27,7 +27,7 @@ struct GrpcResult {
     status,       // The server has ended the call with `status`; with 0, `message` is its reply.
     unprocessed,  // HTTP/2 guarantees that the server has not acted on it (RFC 9113, 8.7).
     interrupted,  // The stream or the connection has ended without a status.
-    malformed,    // The server's bytes are not HTTP/2 or not gRPC, or status 0 has no whole message.
+    malformed,    // The bytes are not HTTP/2 or not gRPC, or status 0 has no whole message.
   };
   Kind kind{};
   unsigned status = 0;
