@@ -198,7 +198,7 @@ std::string definition_of(const std::string& word) {
     if (!field_blocks(path.front(), true).empty() &&
         std::ranges::count(listed_words(), path.back()) != 0)
       return meanings_of(path.back());
-    // The parameter of a plugin, as in `cluster.system.program.ready`.
+    // The parameter of a plugin, as in `cluster.system.program.retries`.
     const auto has_it = [&path](const ListEntry& entry) {
       return is_called(entry, path[path.size() - 2]) &&
              std::ranges::any_of(entry.params, [&path](const ParamSpec& each) {
@@ -209,6 +209,10 @@ std::string definition_of(const std::string& word) {
       if (kind.entries != nullptr && std::ranges::any_of(kind.entries(), has_it))
         return meanings_of(path[path.size() - 2]);
     }
+    // The fields of a system may also stand below its name.
+    constexpr std::string_view kProgram = "cluster.system.program.";
+    if (word.starts_with(kProgram))
+      return definition_of("cluster.system." + word.substr(kProgram.size()));
   }
   return join(parts, "\n");
 }

@@ -238,7 +238,9 @@ Json system_map(const Vocabulary& vocabulary, const Types& types) {
                         described({{"type", "object"}}, "Free-form settings passed to the system"));
     }
     if (plugin.name == "program") {
-      for (auto& [name, type] : with_rows(kRequestsForm, types)) params["properties"][name] = type;
+      // Older files have requests here. Repeating their forms would add 150 kB to the schema.
+      for (const auto& key : kRequestsForm)
+        params["properties"][std::string(key.name)] = described(true, key.help);
     }
     std::vector<Json> ways = {nothing(), std::move(params)};
     if (!plugin.params.empty()) ways.push_back(schema::of(plugin.params.front()));
