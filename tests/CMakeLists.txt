@@ -59,6 +59,7 @@ target_compile_definitions(run_test PRIVATE REJOIN_TEST_SYSTEM="$<TARGET_FILE:re
   REJOIN_TEST_LISTS="$<TARGET_FILE:rejoin_test_lists>")
 rejoin_suite(scenario MERGE_INTO run FOLDERS sim/scenario e2e/parsers
   LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
+rejoin_suite(wire FOLDERS sim/wire LINK rejoin_wire rejoin_model)
 rejoin_suite(schema FOLDERS sim/scenario/schema TIER extended
   LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
   PACKAGES libvalijson-dev)

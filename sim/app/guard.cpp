@@ -25,6 +25,7 @@
 #include <string_view>
 
 #include "model/time.hpp"
+#include "sim/wire/library_clock.hpp"
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define REJOIN_UNGUARDED 1
@@ -168,8 +169,6 @@ using rejoin::app::next;
   }
 
 GUARD(kClock, int, clock_gettime, (clockid_t clock, timespec* out), (clock, out), noexcept)
-GUARD(kClock, int, gettimeofday, (timeval * out, void* zone), (out, zone), noexcept)
-GUARD(kClock, time_t, time, (time_t * out), (out), noexcept)
 GUARD(kClock, clock_t, clock, (), (), noexcept)
 GUARD(kClock, clock_t, times, (tms * out), (out), noexcept)
 GUARD(kClock, int, timespec_get, (timespec * out, int base), (out, base), noexcept)
@@ -210,6 +209,24 @@ GUARD(kProcess, int, system, (const char* command), (command), )
 GUARD(kProcess, std::FILE*, popen, (const char* command, const char* mode), (command, mode), )
 
 #undef GUARD
+
+extern "C" time_t time(time_t* out) noexcept {
+  if (const auto seconds = rejoin::sim::wire::library_unix_seconds)
+    return out != nullptr ? *out = *seconds : *seconds;
+  forbid("time", rejoin::app::kClock);
+  static const auto real = next<time_t (*)(time_t*)>("time");
+  return real(out);
+}
+
+extern "C" int gettimeofday(timeval* out, void* zone) noexcept {
+  if (const auto seconds = rejoin::sim::wire::library_unix_seconds) {
+    *out = {*seconds, 0};
+    return 0;
+  }
+  forbid("gettimeofday", rejoin::app::kClock);
+  static const auto real = next<int (*)(timeval*, void*)>("gettimeofday");
+  return real(out, zone);
+}
 
 // Its caller may not return before its child has, so there is no function to stand before it; a
 // fork is a vfork, too (POSIX, vfork).

@@ -8,6 +8,6 @@ FROM debian:12-slim
 RUN apt-get update \
     && apt-get install -y --no-install-recommends libdw1 libfmt9 libre2-9 libsqlite3-0 libyaml-cpp0.7 \
         libarchive13 libacl1 libbz2-1.0 libicu72 liblz4-1 liblzma5 libnettle8 libxml2 libzstd1 zlib1g \
-        libssl3 libutf8proc2 libcmark-gfm0.29.0.gfm.6 libcmark-gfm-extensions0.29.0.gfm.6 \
+        libnghttp2-14 libssl3 libutf8proc2 libcmark-gfm0.29.0.gfm.6 libcmark-gfm-extensions0.29.0.gfm.6 \
     && rm -rf /var/lib/apt/lists/*
 USER 65532:65532

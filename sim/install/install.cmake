@@ -12,7 +12,7 @@ add_library(rejoin_archive STATIC ${objects})
 set_target_properties(rejoin_archive PROPERTIES OUTPUT_NAME rejoin EXPORT_NAME archive
   LINKER_LANGUAGE CXX)
 target_link_libraries(rejoin_archive PRIVATE ${yaml} ${fmt} ${sqlite} ${re2} ${utf8proc} ${cmark}
-  rejoin::images)
+  rejoin::wire rejoin::images)
 
 # Apart from it, so that a program with a main of its own keeps that.
 add_library(rejoin_main STATIC $<TARGET_OBJECTS:rejoin>)

@@ -1,8 +1,9 @@
 // The client's side of TLS, on OpenSSL. It is a pure state machine: bytes in, bytes out.
 //
 // Invariants:
-// 1. All that a session sends follows from its options and the bytes that it has received. It uses
-//    neither the real clock nor real entropy, whatever other sessions have done before.
+// 1. All that a session sends follows from its options and the bytes that it has received. It
+// depends
+//    on neither the real clock nor real entropy, whatever other sessions have done before.
 // 2. Nothing of `write` is sent before the server's certificate has been accepted.
 #pragma once
 
@@ -78,6 +79,7 @@ class TlsSession {
   [[nodiscard]] bool may_have_delivered() const;
 
  private:
+  friend class TlsContext;
   struct Impl;
   const std::unique_ptr<Impl> impl_;
 };

@@ -74,6 +74,7 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"scenarios", {"model"}},
     {"sim/distributions", {"model"}},
     {"sim/os", {"model"}},
+    {"sim/wire", {"model"}},
     {"sim/serve", {"model", "protocols", "sim/os"}},
     {"sim/kernel", {"model"}},
     {"sim/history", {"model"}},
@@ -87,7 +88,7 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
      {"model", "protocols", "sim/kernel", "sim/faults", "sim/invariants", "sim/system"}},
     {"sim/hosting",
      {"model", "sim/kernel", "sim/faults", "sim/linux", "sim/history", "sim/invariants", "sim/os",
-      "sim/system"}},
+      "sim/system", "sim/wire"}},
     {"sim/run",
      {"model", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults", "reports",
       "sim/history", "sim/system"}},
@@ -99,7 +100,7 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"sim/app",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults",
       "sim/hosting", "sim/linux", "reports", "sim/os", "sim/run", "sim/explore", "sim/history",
-      "sim/serve", "sim/system", "sim/builtin"}},
+      "sim/serve", "sim/system", "sim/builtin", "sim/wire"}},
 };
 
 void check_includes(const Source& source, std::vector<std::string>& complaints) {

@@ -28,6 +28,8 @@
 #include <vector>
 
 #include "sim/kernel/kernel.hpp"
+#include "sim/wire/s3_signature.hpp"
+#include "sim/wire/tls.hpp"
 #include "tests/support/machines.hpp"
 
 namespace rejoin::app::guard_test {
@@ -292,6 +294,17 @@ TEST_CASE("other files are opened, and other threads read clocks, while an event
     other.join();
     guarded_dispatch()->under_way = false;
   });
+  CHECK(ended.signal == 0);
+}
+
+TEST_CASE("the simulator's own TLS and S3 signatures work while an event is dispatched") {
+  const Ended ended = in_a_process([] {
+    guarded_dispatch()->under_way = true;
+    sim::wire::TlsSession session(sim::wire::TlsContext::make({.verifies = false}).value(), {});
+    if (session.take_output().empty()) std::abort();
+    if (!sim::wire::sign_for_s3({"GET", "/b", {{"Host", "h"}}, "", "a", "s", "r"})) std::abort();
+  });
+  INFO(ended.err);
   CHECK(ended.signal == 0);
 }
 
