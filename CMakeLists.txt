@@ -48,6 +48,7 @@ if(NOT REJOIN_CORE_ONLY)
   rejoin_find(libarchive libarchive-dev archive.h)
   rejoin_find(libcrypto libssl-dev openssl/evp.h)
   rejoin_find(nghttp2 libnghttp2-dev nghttp2/nghttp2.h)
+  rejoin_find(zlib zlib1g-dev zlib.h)
   rejoin_find(protobuf libprotobuf-dev google/protobuf/descriptor.h)
   rejoin_find(protobuf-parser libprotoc-dev google/protobuf/compiler/parser.h)  # only the header
   rejoin_find(kms_message libmongocrypt-dev kms_message/kms_message.h)
@@ -127,7 +128,7 @@ if(NOT REJOIN_CORE_ONLY)
   endif()
   # It is never merged, so that the macros of its libraries reach no other code.
   rejoin_library(rejoin_wire STATIC sim/wire ${fmt} rejoin::wire found::libcrypto found::nghttp2
-    found::protobuf found::protobuf-parser found::kms_message)
+    found::zlib found::protobuf found::protobuf-parser found::kms_message)
   rejoin_library(rejoin_serve STATIC sim/serve ${fmt})
 endif()
 rejoin_library(rejoin_model STATIC model)

@@ -35,7 +35,7 @@ jobs:
           gcc-c++ cmake ninja-build mold micromamba python3 git diffutils findutils procps-ng util-linux
           boost-devel cli11-devel eigen3-devel elfutils-devel expected-devel fmt-devel json-devel range-v3-devel sqlite-devel
           cmark-gfm-devel re2-devel utf8proc-devel xxhash-devel yaml-cpp-devel doctest-devel
-          libarchive-devel openssl-devel libnghttp2-devel protobuf-devel libmongocrypt-devel
+          libarchive-devel openssl-devel libnghttp2-devel protobuf-devel libmongocrypt-devel zlib-devel
       - name: Install RapidCheck from conda-forge
         if: matrix.image == 'fedora:latest'
         run: |

@@ -1,6 +1,6 @@
 # Defines rejoin::NAME for the C libraries that have no CMake files in Debian 12. This file is installed
 # next to rejoin-config.cmake.
-foreach(rejoin_name IN ITEMS utf8proc cmark-gfm cmark-gfm-extensions crypto ssl nghttp2)
+foreach(rejoin_name IN ITEMS utf8proc cmark-gfm cmark-gfm-extensions crypto ssl nghttp2 z)
   if(REJOIN_STATIC)
     find_library(${rejoin_name}_LIBRARY lib${rejoin_name}.a REQUIRED)
   else()
@@ -34,7 +34,7 @@ if(NOT TARGET rejoin::wire)
   find_library(protobuf_LIBRARY NAMES libprotobuf.a protobuf REQUIRED)
   add_library(rejoin::wire INTERFACE IMPORTED)
   target_link_libraries(rejoin::wire INTERFACE ${kms_message_LIBRARY} ${protobuf_LIBRARY}
-    rejoin::nghttp2 rejoin::ssl rejoin::crypto)
+    rejoin::nghttp2 rejoin::z rejoin::ssl rejoin::crypto)
   # A static link needs libcrypto after libssl, wherever else it is named.
   target_link_libraries(rejoin::ssl INTERFACE rejoin::crypto)
 endif()

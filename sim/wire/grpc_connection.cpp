@@ -3,12 +3,14 @@
 
 #include <fmt/core.h>
 #include <nghttp2/nghttp2.h>
+#include <zlib.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstring>
 #include <limits>
+#include <tl/expected.hpp>
 
 #include "model/check.hpp"
 
@@ -85,6 +87,31 @@ std::optional<std::string> other_protocol(std::string_view greeting) {
   return "the server did not answer in HTTP/2";
 }
 
+// Takes the format of gzip and that of zlib, which gRPC calls `deflate`.
+tl::expected<std::string, std::string> inflated(std::string_view bytes, std::size_t bytes_max) {
+  constexpr int kEitherFormat = 32;
+  z_stream state{};
+  CHECK_THAT(inflateInit2(&state, MAX_WBITS + kEitherFormat) == Z_OK);
+  state.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
+  state.avail_in = static_cast<uInt>(bytes.size());
+  std::string plain;
+  std::array<std::uint8_t, 4096> piece{};
+  int code = Z_OK;
+  while (code == Z_OK && plain.size() <= bytes_max) {
+    state.next_out = piece.data();
+    state.avail_out = piece.size();
+    code = inflate(&state, Z_NO_FLUSH);
+    plain += view(piece.data(), piece.size() - state.avail_out);
+  }
+  const bool is_whole = code == Z_STREAM_END && state.avail_in == 0;
+  inflateEnd(&state);
+  if (plain.size() > bytes_max) {
+    return tl::unexpected(fmt::format("decompresses to more than {} bytes", bytes_max));
+  }
+  if (!is_whole) return tl::make_unexpected("has a message that cannot be decompressed");
+  return plain;
+}
+
 struct Stream {
   std::int32_t id = 0;  // 0: no call is open
   bool has_started = false;
@@ -108,14 +135,26 @@ struct Stream {
     }
     return size;
   }
-  // Empty: the body is one plain message.
+  // Empty: the body is one message.
   [[nodiscard]] std::string_view body_problem() const {
     if (http_status != 200 || !is_grpc) return "is not a gRPC response";
     if (body.empty()) return "has no message";
-    if (body[0] == 1) return "has a compressed message, which the call did not allow";
-    if (body[0] != 0) return "has a message with an invalid prefix";
+    if (body[0] != 0 && body[0] != 1) return "has a message with an invalid prefix";
     if (body.size() < kPrefixBytes + announced_bytes()) return "has an incomplete message";
     return body.size() > kPrefixBytes + announced_bytes() ? "has more than one message" : "";
+  }
+  // Calls ask for plain messages, but grpcio compresses regardless if it is configured to.
+  [[nodiscard]] tl::expected<std::string, std::string> take_message(std::size_t bytes_max) {
+    if (const std::string_view problem = body_problem(); !problem.empty()) {
+      return tl::unexpected(std::string(problem));
+    }
+    if (body[0] == 0) return std::move(body.erase(0, kPrefixBytes));
+    const std::string* const encoding = last("grpc-encoding");
+    if (encoding == nullptr || (*encoding != "gzip" && *encoding != "deflate")) {
+      return tl::make_unexpected(
+          "has a compressed message whose grpc-encoding is not gzip or deflate");
+    }
+    return inflated(std::string_view(body).substr(kPrefixBytes), bytes_max);
   }
 };
 
@@ -141,6 +180,7 @@ struct GrpcConnection::Impl {
   nghttp2_session* session = nullptr;
   bool has_failed = false;
   bool has_goaway = false;
+  bool is_secure = false;
   std::string greeting{};
   std::string output{};
   std::string request{};
@@ -218,11 +258,9 @@ struct GrpcConnection::Impl {
     const std::string* const message = stream.last("grpc-message");
     std::string detail = message != nullptr ? grpc_connection::percent_decoded(*message) : "";
     if (*status != 0) return finish(Kind::status, std::move(detail), *status);
-    if (const std::string_view problem = stream.body_problem(); !problem.empty()) {
-      return finish(Kind::malformed, fmt::format("the reply has the status OK, but {}", problem));
-    }
-    stream.body.erase(0, grpc_connection::kPrefixBytes);
-    finish(Kind::status, std::move(detail), 0, std::move(stream.body));
+    auto reply = stream.take_message(reply_bytes_max);
+    if (!reply) return finish(Kind::malformed, "the reply has the status OK, but " + reply.error());
+    finish(Kind::status, std::move(detail), 0, std::move(*reply));
   }
 
   // RFC 9113, 8.7. A server that has begun to reply has seen the call, whatever it claims later.
@@ -343,6 +381,7 @@ void GrpcConnection::call(const GrpcCall& call) {
   using grpc_connection::is_named;
   CHECK_THAT(can_call());
   Impl& self = *impl_;
+  self.is_secure = call.is_secure;
   const std::string path = '/' + call.method;
   self.fields = {field(":method", "POST"),
                  field(":scheme", call.is_secure ? "https" : "http"),
@@ -398,10 +437,12 @@ std::optional<GrpcResult> GrpcConnection::end() {
     self.fail(Impl::Kind::malformed, std::move(*other));
   } else if (!self.stream.has_started) {
     self.fail(Impl::Kind::unprocessed, "the connection ended before the server allowed a call");
+  } else if (self.greeting.empty()) {
+    self.fail(Impl::Kind::interrupted,
+              fmt::format("the connection ended before the server sent anything{}",
+                          self.is_secure ? "" : " (it may expect `tls`)"));
   } else {
-    self.fail(Impl::Kind::interrupted, self.greeting.empty()
-                                           ? "the connection ended before the server sent anything"
-                                           : "the connection ended before the call had a status");
+    self.fail(Impl::Kind::interrupted, "the connection ended before the call had a status");
   }
   return std::exchange(self.result, std::nullopt);
 }

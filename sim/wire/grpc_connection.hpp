@@ -43,7 +43,7 @@ struct GrpcResult {
 
 class GrpcConnection {
  public:
-  // A longer reply is malformed.
+  // A reply that is longer, before or after decompression, is malformed.
   explicit GrpcConnection(std::size_t reply_bytes_max);
   ~GrpcConnection();
   GrpcConnection(const GrpcConnection&) = delete;

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 #include <nghttp2/nghttp2.h>
+#include <zlib.h>
 
 #include <utility>
 
@@ -18,6 +19,20 @@ std::string framed(const std::string& message, char flag = 0) {
   std::string bytes(1, flag);
   for (const int shift : {24, 16, 8, 0}) bytes += static_cast<char>(message.size() >> shift);
   return bytes + message;
+}
+
+std::string compressed(std::string plain, std::string_view encoding) {
+  z_stream state{};
+  deflateInit2(&state, 1, Z_DEFLATED, MAX_WBITS + (encoding == "gzip" ? 16 : 0), 8, 0);
+  std::string bytes(deflateBound(&state, plain.size()), '\0');
+  state.next_in = reinterpret_cast<Bytef*>(plain.data());
+  state.avail_in = static_cast<uInt>(plain.size());
+  state.next_out = reinterpret_cast<Bytef*>(bytes.data());
+  state.avail_out = static_cast<uInt>(bytes.size());
+  deflate(&state, Z_FINISH);
+  bytes.resize(state.total_out);
+  deflateEnd(&state);
+  return bytes;
 }
 
 // A client, and an nghttp2 server with the default windows of 64 kB.
@@ -151,6 +166,30 @@ TEST_CASE_FIXTURE(Pair, "gRPC messages may exceed a window, but a reply may not 
   CHECK(client.can_call());
 }
 
+TEST_CASE_FIXTURE(Pair,
+                  "a gRPC reply may be compressed, and its limit applies to the plain message") {
+  const std::string large(1 << 20, 'x');
+  for (const std::string& encoding : {"gzip"s, "deflate"s}) {
+    Headers first = kGrpc;
+    first.emplace_back("grpc-encoding", encoding);
+    const auto answer = [&](const std::string& bytes, char flag = 1) {
+      call();
+      return reply(first, framed(bytes, flag), kOk);
+    };
+    for (const std::string& plain : {""s, "a"s, large}) {
+      const GrpcResult result = answer(compressed(plain, encoding));
+      CHECK((result.kind == Kind::status && result.message == plain));
+    }
+    CHECK(answer("plain", 0).message == "plain");
+    CHECK(is(answer(compressed(large + 'x', encoding)), Kind::malformed, "more than 1048576"));
+    const std::string whole = compressed("a", encoding);
+    for (const std::string& bytes :
+         {""s, "plain"s, whole.substr(0, whole.size() - 1), whole + 'x'}) {
+      CHECK(is(answer(bytes), Kind::malformed, "cannot be decompressed"));
+    }
+  }
+}
+
 TEST_CASE_FIXTURE(Pair, "a gRPC error may be trailers only, and its message is percent-decoded") {
   call();
   Headers all = kGrpc;
@@ -176,12 +215,13 @@ TEST_CASE_FIXTURE(Pair, "an HTTP status stands in for a missing gRPC status") {
   }
 }
 
-TEST_CASE_FIXTURE(Pair, "a gRPC call succeeds only with the status OK and one plain message") {
+TEST_CASE_FIXTURE(Pair, "a gRPC call succeeds only with the status OK and one whole message") {
   for (const auto& [body, why] : Headers{{"", "no message"},
                                          {framed("a") + framed("b"), "more than one"},
                                          {framed("abc").substr(0, 6), "incomplete"},
                                          {"\0\0"s, "incomplete"},
-                                         {framed("a", 1), "compressed"}}) {
+                                         {framed("a", 1), "not gzip or deflate"},
+                                         {framed("a", 2), "invalid prefix"}}) {
     call();
     CHECK(is(reply(kGrpc, body, kOk), Kind::malformed, why));
   }
@@ -233,6 +273,16 @@ TEST_CASE_FIXTURE(Pair, "a gRPC reply may arrive before the request is complete"
   CHECK(headers({{":status", "200"}, {"grpc-status", "8"}}, true).value().status == 8);
   call("next");
   CHECK(received == framed("next"));
+}
+
+TEST_CASE("a gRPC server that hangs up in silence may expect TLS, unless the call has it") {
+  for (const bool is_secure : {false, true}) {
+    GrpcConnection client(100);
+    client.call({"node-1:1", is_secure, "kv.Store/Put"});
+    const GrpcResult result = client.end().value();
+    CHECK(is(result, Kind::interrupted, "before the server sent anything"));
+    CHECK(result.detail.ends_with("(it may expect `tls`)") == !is_secure);
+  }
 }
 
 TEST_CASE("a server that does not speak HTTP/2 is named by its protocol") {

@@ -15,7 +15,7 @@ jobs:
           ninja-build libboost-dev libeigen3-dev librange-v3-dev libyaml-cpp-dev libcli11-dev
           libfmt-dev libre2-dev libsqlite3-dev libutf8proc-dev libcmark-gfm-dev libcmark-gfm-extensions-dev
           nlohmann-json3-dev libexpected-dev libxxhash-dev libarchive-dev libssl-dev
-          libnghttp2-dev libprotobuf-dev libprotoc-dev libmongocrypt-dev
+          libnghttp2-dev libprotobuf-dev libprotoc-dev libmongocrypt-dev zlib1g-dev
       - run: git clone --depth 1 https://github.com/OWNER/rejoin /tmp/rejoin
       - run: cmake -G Ninja -B build -DREJOIN=/tmp/rejoin && cmake --build build
       - uses: OWNER/rejoin/.github/actions/rejoin@main
