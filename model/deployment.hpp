@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "model/ids.hpp"
-#include "model/time.hpp"
 #include "model/requests.hpp"
+#include "model/time.hpp"
 
 namespace rejoin {
 

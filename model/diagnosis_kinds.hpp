@@ -94,7 +94,7 @@ inline constexpr DiagnosisKind kDiagnosisKinds[] = {
     {"unusable-reply", Effect::unknown,
      "With no fault in effect, a server sent a reply that the client could not use."},
     {"reply-rejected", Effect::none,
-     "The client could not use a reply during a fault, and counted it as no answer."},
+     "The client could not use a reply during a fault, or to a read that later succeeded."},
     {"reply-ignored", Effect::none,
      "A Maelstrom node sent a client a message that answers no request."},
     {"refused-under-faults", Effect::none,

@@ -15,9 +15,9 @@
 #include "model/params.hpp"
 #include "model/random.hpp"
 #include "model/record.hpp"
+#include "model/requests.hpp"
 #include "model/sharding.hpp"
 #include "model/time.hpp"
-#include "model/requests.hpp"
 
 namespace rejoin {
 
@@ -257,7 +257,7 @@ struct SystemOptions {
   std::map<std::string, std::vector<NodeId>> roles{};  // the initial members of each
   Deployment deployment{};                             // of unmodified programs
   Sharding sharding{};
-  Requests requests{};  // of unmodified programs
+  Requests requests{};          // of unmodified programs
   std::vector<NodeId> peers{};  // If a run sets them, they are `{peers}` in place of all nodes.
 };
 

@@ -32,6 +32,44 @@ const SystemOptions* system_with_driver(const ClusterOptions& cluster) {
   return cluster.system.deployment.driver.empty() ? nullptr : &cluster.system;
 }
 
+const RequestSpec& request_for(const SystemOptions& system, OperationKind kind) {
+  static const RequestSpec kNone{.before = {}};
+  return kind == OperationKind::read     ? system.requests.read
+         : kind == OperationKind::write  ? system.requests.write
+         : kind == OperationKind::remove ? system.requests.remove
+                                         : kNone;
+}
+
+bool driver_gets(const SystemOptions& system, OperationKind kind, bool is_direct) {
+  if (system.deployment.driver.empty()) return false;
+  if (kind == OperationKind::transaction) return system.requests.functions.empty();
+  return request_for(system, kind).empty() && (!is_direct || system.requests.direct_read.empty());
+}
+
+std::vector<RequestSpec*> requests_of(SystemOptions& system) {
+  Requests& own = system.requests;
+  std::vector<RequestSpec*> out = {&own.ready,
+                                   &own.read,
+                                   &own.direct_read,
+                                   &own.write,
+                                   &own.remove,
+                                   &system.deployment.leader.request,
+                                   &system.sharding.owners,
+                                   &system.sharding.repaired.request,
+                                   &system.sharding.leave};
+  for (auto& [name, each] : own.functions) out.push_back(&each);
+  for (std::size_t i = 0; i < out.size(); ++i) {
+    for (RequestSpec& each : out[i]->before) out.push_back(&each);
+  }
+  return out;
+}
+
+std::vector<const RequestSpec*> requests_of(const SystemOptions& system) {
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): the result is const again.
+  const std::vector<RequestSpec*> all = requests_of(const_cast<SystemOptions&>(system));
+  return {all.begin(), all.end()};
+}
+
 std::vector<NodeId> nodes_in_role(const ClusterOptions& cluster, std::string_view role) {
   std::vector<NodeId> out;
   for (NodeId node(1); node.value <= cluster.nodes; node = node.next()) {
@@ -104,7 +142,7 @@ bool claims_repairs(const ClusterOptions& cluster) {
 
 bool lists_owners(const ClusterOptions& cluster) {
   return std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
-    return !system->sharding.owners.request.empty();
+    return !system->sharding.owners.empty();
   });
 }
 

@@ -16,6 +16,14 @@ namespace rejoin {
 [[nodiscard]] std::vector<const SystemOptions*> systems_in(const ClusterOptions& cluster);
 // Null if clients have no driver.
 [[nodiscard]] const SystemOptions* system_with_driver(const ClusterOptions& cluster);
+// The request of a plain operation. It is empty if the system has none.
+[[nodiscard]] const RequestSpec& request_for(const SystemOptions& system, OperationKind kind);
+// Whether the system has a driver, and no request for such an operation.
+[[nodiscard]] bool driver_gets(const SystemOptions& system, OperationKind kind,
+                               bool is_direct = false);
+// Every request of the system, with the reads that precede some. Some may be empty.
+[[nodiscard]] std::vector<RequestSpec*> requests_of(SystemOptions& system);
+[[nodiscard]] std::vector<const RequestSpec*> requests_of(const SystemOptions& system);
 
 [[nodiscard]] std::vector<NodeId> nodes_in_role(const ClusterOptions& cluster,
                                                 std::string_view role);

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "model/time.hpp"
 #include "model/requests.hpp"
+#include "model/time.hpp"
 
 namespace rejoin {
 
@@ -22,7 +22,7 @@ struct RepairClaim {
 
 struct Sharding {
   std::vector<std::string> not_owner{};  // conditions on the reply to a direct read
-  RequestSpec owners{};  // Without an `output`, its reply is searched.
+  RequestSpec owners{};                  // Without an `output`, its reply is searched.
   RepairClaim repaired{};
   RequestSpec leave{};
   std::optional<Duration> notices_after{};

@@ -32,7 +32,7 @@ std::string unmet(const Params& params, const Errand& errand, bool has_ended) {
   if (expect == "ok" && !errand.failure.empty()) return wanted + "it ended with " + errand.failure;
   if (expect == "failure" && errand.failure.empty()) return wanted + "it succeeded";
   // A command that never started, or died with its node, has not declined anything.
-  if (expect == "failure" && !errand.has_exited) {
+  if (expect == "failure" && !errand.exit_status) {
     return "to exit with an error, but it ended with " + errand.failure;
   }
   if (has_pattern(errand.output, pattern)) return {};

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,13 +16,16 @@ namespace rejoin::sim {
 // A command that is to run to its end. Whoever started it watches it.
 struct Errand {
   std::string command{};
-  bool is_quiet = false;  // its output stays out of the node's log
+  bool is_quiet = false;       // its output stays out of the node's log
+  bool splits_errors = false;  // Its standard error goes to `errors`, and not to `output`.
+  bool has_started = false;
   bool is_over = false;
   std::string failure{};  // `exit status 1`; empty: it succeeded
   std::string output{};
-  std::string pattern{};    // for its output; the machine fills in the placeholders
-  bool has_exited = false;  // The command ended by itself, with an exit status.
-  std::string hint{};       // what the output shows of the simulator's settings
+  std::string errors{};
+  std::string pattern{};                  // for its output; the machine fills in the placeholders
+  std::optional<unsigned> exit_status{};  // none unless the command has ended by itself
+  std::string hint{};                     // what the output shows of the simulator's settings
   std::function<std::string(std::string_view)> mask{};  // The machine sets it, to hide secrets.
 
   // The end of the output, for messages.

@@ -1,11 +1,11 @@
-// Requests for packet captures, core files and replies of unmodified programs. While one lives, it applies
-// to the runs of this thread.
+// Requests for packet captures, core files and replies of unmodified programs. While one lives, it
+// applies to the runs of this thread.
 #pragma once
 
 #include <functional>
 #include <string>
-#include <vector>
 #include <utility>
+#include <vector>
 #include "model/ids.hpp"
 #include "model/time.hpp"
 
@@ -56,9 +56,9 @@ struct ReplyLog {
     // status. Empty: there was no valid reply.
     std::string status{};
     std::vector<std::pair<std::string, std::string>> headers{};  // with names in lower case
-    std::string body{};     // JSON for gRPC, and the standard output of a command
-    std::string errors{};   // the standard error of a command
-    std::string failure{};  // why there was no valid reply
+    std::string body{};         // JSON for gRPC, and the standard output of a command
+    std::string errors{};       // the standard error of a command
+    std::string failure{};      // why there was no valid reply
     std::string first_bytes{};  // up to 64 that the server sent, before any decryption
   };
   std::vector<Entry> entries{};

@@ -19,7 +19,8 @@ namespace rejoin::sim {
 
 namespace real {
 class Lan;
-}
+struct ClientCommons;
+}  // namespace real
 
 class ClusterState {
  public:
@@ -59,6 +60,7 @@ struct ClusterSlot {
   std::function<bool(NodeId)> awaits_exit{};  // whether a step waits for the node to halt
   std::function<bool()> is_disturbed{};       // whether a fault is in force, or a node is down
   std::shared_ptr<real::Lan> lan{};           // made by the first machine of unmodified programs
+  std::shared_ptr<real::ClientCommons> clients{};  // likewise
   // The states that the nodes have reached since the run began, for `start-after`.
   std::set<std::pair<NodeId, StartCondition::Kind>> milestones{};
 };

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/message.hpp"
+#include "model/roles.hpp"
 #include "protocols/client/messages.hpp"
 #include "sim/system/system.hpp"
 
@@ -20,7 +21,7 @@ DrivenClient::DrivenClient(Env& machine, Observer& observer, ClientId self,
                            OwnReplicaOptions driver)
     : machine_(machine),
       observer_(observer),
-      has_driver_(!driver.system.deployment.driver.empty()),
+      system_(driver.system),
       client_(*this, *this, self, options, targets) {
   driver.answer = [this](const ClientReply& reply) {
     hand_over(
@@ -35,14 +36,13 @@ void DrivenClient::start() {
 }
 
 void DrivenClient::on_message(Address from, ByteView frame) {
-  if (has_driver_) return driver_->on_message(from, frame);
   const std::optional<Frame> decoded = decode_frame(frame);
   decoded && decoded->kind == kOwnMessage ? driver_->on_message(from, frame)
                                           : client_.on_message(from, frame);
 }
 
 void DrivenClient::on_refused(Address by, MessageKind kind) {
-  has_driver_ || kind == kOwnMessage ? driver_->on_refused(by, kind) : client_.on_refused(by, kind);
+  kind == kOwnMessage ? driver_->on_refused(by, kind) : client_.on_refused(by, kind);
 }
 
 void DrivenClient::hand_over(std::function<void()> call) {
@@ -64,10 +64,12 @@ void DrivenClient::on_fact(const FactSource& source, const Fact& fact) {
 }
 
 void DrivenClient::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
-  if (!has_driver_) return machine_.send(to, transport, frame, tag);
+  if (system_.deployment.driver.empty()) return machine_.send(to, transport, frame, tag);
   if (tag.kind != ClientRequest::kind) return;  // nodes do not move, so none has to be located
   const ClientRequest message = decode<ClientRequest>(decode_frame(frame).value().body).value();
   SystemRequest request = system_request_of(message);
+  if (!driver_gets(system_, request.kind, request.direct))
+    return machine_.send(to, transport, frame, tag);
   request.target = NodeId(to.value);
   request.is_pinned = !via_.is_none() || request.direct;
   if (message.level != kUnstatedConsistency) request.level = to_name(message.level);

@@ -1,6 +1,6 @@
 // A client on a machine of its own, whose requests go to a driver program on that machine. Only the
-// driver's packets cross the network. Without a driver, the machine only runs commands, and the
-// client sends its requests like any other.
+// driver's packets cross the network. The client sends the requests that no driver gets like any
+// other client.
 #pragma once
 
 #include <deque>
@@ -51,7 +51,7 @@ class DrivenClient final : public Process, private Env, private Observer {
 
   Env& machine_;
   Observer& observer_;
-  const bool has_driver_;
+  const SystemOptions system_;
   NodeId via_;  // of the open operation
   std::deque<std::function<void()>> handed_over_;
   Client client_;

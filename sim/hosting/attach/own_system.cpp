@@ -277,12 +277,20 @@ class OwnSystem final : public System {
     }
     std::set<OperationKind> kinds;
     bool has_level = false;
+    bool is_level_ignored = false;  // by a request
+    const SystemOptions& system = schedule_.cluster.system;
     if (const auto* operate = std::get_if<action::Operate>(&step.action)) {
       kinds.insert(operate->kind);
       has_level = operate->level.has_value();
+      is_level_ignored = has_level && !driver_gets(system, operate->kind, operate->direct);
     } else if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
       for (const auto& [kind, share] : workload->mix) kinds.insert(kind);
       has_level = workload->read_level || workload->write_level;
+      const auto gets = [&](OperationKind kind) {
+        return driver_gets(system, workload->model.empty() ? kind : OperationKind::transaction);
+      };
+      is_level_ignored = (workload->read_level && !gets(OperationKind::read)) ||
+                         (workload->write_level && !gets(OperationKind::write));
       if (!workload->model.empty() && spec_->model_problem != nullptr) {
         std::string what = spec_->model_problem(options_, workload->model, workload->model_params);
         if (!what.empty()) complain(std::move(what), "");
@@ -300,6 +308,9 @@ class OwnSystem final : public System {
     if (has_level && system_with_driver(schedule_.cluster) == nullptr) {
       complain("only the built-in node has consistency levels",
                "remove the level, or let a `driver` interpret it");
+    } else if (is_level_ignored) {
+      complain("this operation has a request, which does not get its level",
+               "remove the level, or remove the request so that the `driver` gets the operation");
     }
     return out;
   }

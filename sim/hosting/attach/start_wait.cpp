@@ -33,7 +33,7 @@ std::optional<MonotonicTime> readiness_deadline(const Schedule& schedule) {
     if (time < due) first = &step;
     due = std::min(due, time);
   }
-  const bool has_check = schedule.cluster.system.params.get<std::string>("ready") != "none";
+  const bool has_check = !schedule.cluster.system.requests.ready.empty();
   if (first == nullptr || (std::holds_alternative<action::Inject>(first->action) && !has_check))
     return std::nullopt;
   return due;

@@ -40,9 +40,7 @@ Inspector::Inspector(const RunPorts& run, ClusterSlot& cluster)
   select_checks([&](const std::string& name) {
     return can_read && (may_ask_early || std::ranges::count(schedule_.expect.vacuous, name) == 0);
   });
-  const Params& params = options.system.params;
-  const bool has_direct_read =
-      params.has("direct_read") && !params.get<std::string>("direct_read").empty();
+  const bool has_direct_read = !options.system.requests.direct_read.empty();
   watches_returns_ = (may_ask_early || has_direct_read) && has_final_check();
 }
 
@@ -85,7 +83,7 @@ void Inspector::on_recovery() {
 
 void Inspector::witness(const CopyReads& reads) {
   if (guard().is_node_leaving()) claims_.on_disturbance(prober_.now());
-  const bool has_driver = system_with_driver(schedule_.cluster) != nullptr;
+  const bool has_driver = prober_.asks_driver();
   for (const CopyRead& each : reads) {
     const bool is_relied_on = is_answered_read(each.read) && !each.disowns &&
                               (watch() != nullptr || claims_.has_claim(each.read.via));

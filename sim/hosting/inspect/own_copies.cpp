@@ -50,8 +50,7 @@ bool is_answer_of_owner(const CopyRead& copy) {
 }  // namespace
 }  // namespace own_copies
 
-OwnCopies::OwnCopies(Prober& prober)
-    : prober_(prober), has_driver_(system_with_driver(prober.schedule().cluster) != nullptr) {}
+OwnCopies::OwnCopies(Prober& prober) : prober_(prober), has_driver_(prober.asks_driver()) {}
 
 void OwnCopies::examine(const ReplicaReads& reads, bool tries_absent_key, const Done& done) {
   suspect_.reset();

@@ -37,13 +37,17 @@ void Prober::read_copy(const Key& key, NodeId node, Duration patience,
       });
 }
 
+bool Prober::asks_driver() const {
+  return driver_gets(schedule().cluster.system, OperationKind::read, /*is_direct=*/true);
+}
+
 // The nodes are the first hosts, in their order.
 std::uint64_t Prober::bytes_sent_by(NodeId node) const {
   return kernel().host_bytes().at(node.value - 1).sent;
 }
 
 bool Prober::can_list(const CopyRead& copy) const {
-  return !system_on(schedule().cluster, copy.read.via).sharding.owners.request.empty();
+  return !system_on(schedule().cluster, copy.read.via).sharding.owners.empty();
 }
 
 void Prober::fetch(CopyReads empty, Lists lists, const Done& done) {
@@ -98,8 +102,7 @@ void Prober::ask(Question question, const Operation& read, Duration patience,
   request.key = read.key;
   request.direct = true;
   request.asks_for_owners = question == Question::owners;
-  request.is_pinned =
-      question == Question::copy && system_with_driver(schedule().cluster) != nullptr;
+  request.is_pinned = question == Question::copy && asks_driver();
   if (request.is_pinned) request.target = node;
   const NodeId machine = request.is_pinned ? client_machine(ClientId(1)) : node;
   const Answered finish = [this, answered, node, machine, id = request.id,
@@ -150,8 +153,7 @@ std::vector<NodeId> Prober::replicas() const {
   const ClusterOptions& cluster = schedule().cluster;
   std::vector<NodeId> out = CopySource::replicas();
   std::erase_if(out, [&](NodeId node) {
-    const SystemOptions& system =
-        system_with_driver(cluster) != nullptr ? cluster.system : system_on(cluster, node);
+    const SystemOptions& system = asks_driver() ? cluster.system : system_on(cluster, node);
     const auto lacks = spec_of(system)->lacks;
     return lacks != nullptr && !lacks(system, OperationKind::read).empty();
   });

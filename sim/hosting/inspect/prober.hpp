@@ -1,7 +1,7 @@
 // Asks the nodes of an external system for their own copies and for the owners of keys.
 //
 // A request is made on the node's own machine, so it needs no client and no working network. Only
-// the direct reads of a system with a driver go through the driver of client-1.
+// direct reads that have no request go through the driver of client-1.
 #pragma once
 
 #include <functional>
@@ -33,6 +33,8 @@ class Prober final : public CopySource {
   [[nodiscard]] bool shows_owners() const;
   // Why no node has ever answered `owners`. Empty if one has, or if none was asked.
   [[nodiscard]] std::string problem_of_owners() const { return has_listed_ ? "" : owners_refusal_; }
+  // Whether direct reads go through a driver.
+  [[nodiscard]] bool asks_driver() const;
 
  private:
   enum class Question : std::uint8_t { copy, owners };

@@ -37,7 +37,8 @@ bool Separation::needs_shared_writes(const RunRecord& record) const {
 void Separation::add_to(RunRecord& record) const {
   const ClusterOptions& cluster = run_.schedule.cluster;
   if (run_.kernel.traffic().node_bytes != 0 || writers_.empty() ||
-      !cluster.system.deployment.driver.empty() || !run_.schedule.expect.violates.empty())
+      driver_gets(cluster.system, OperationKind::read) ||
+      driver_gets(cluster.system, OperationKind::write) || !run_.schedule.expect.violates.empty())
     return;
   const auto has_run = [this](NodeId node) { return run_.world.node(node).starts != 0; };
   if (std::ranges::count_if(nodes_that(cluster, &Role::holds_data), has_run) < 2 ||

@@ -323,10 +323,12 @@ std::string templates_of(const SystemOptions& options,
                          const std::vector<std::string_view>& commands) {
   const Deployment& deployment = options.deployment;
   std::string out = text_param(options, "environment") + config_templates(options) +
-                    deployment.driver + deployment.leader.command + deployment.leader.matches +
-                    deployment.leader.logged + deployment.leader.until +
-                    options.sharding.leave.command + options.sharding.repaired.logged;
+                    deployment.driver + deployment.leader.matches + deployment.leader.logged +
+                    deployment.leader.until + options.sharding.repaired.logged;
   for (const std::string_view each : commands) out += text_param(options, each);
+  for (const RequestSpec* const spec : requests_of(options)) out += spec->command;
+  if (const auto& tls = options.requests.tls)
+    out += tls->ca + tls->certificate + tls->key + tls->name;
   for (const auto& [name, command] : deployment.processes) out += command;
   for (const std::string& command : deployment.first_start) out += command;
   const auto add_container = [&out](const Container& container) {

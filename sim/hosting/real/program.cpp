@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <map>
 #include <memory>
 #include <string>
@@ -14,13 +16,14 @@
 #include "model/roles.hpp"
 #include "model/system.hpp"
 #include "sim/hosting/real/clients/caller.hpp"
+#include "sim/hosting/real/clients/client_files.hpp"
 #include "sim/hosting/real/clients/client_program.hpp"
-#include "sim/hosting/real/clients/dollars.hpp"
 #include "sim/hosting/real/clients/driver_machine.hpp"
-#include "sim/hosting/real/clients/scenario_forms.hpp"
 #include "sim/hosting/real/container/node_options.hpp"
 #include "sim/hosting/real/container/variables.hpp"
 #include "sim/hosting/real/guest_node.hpp"
+#include "sim/hosting/real/requests/dollars.hpp"
+#include "sim/hosting/real/requests/scenario_forms.hpp"
 #include "sim/hosting/real/supervisor/claim_watch.hpp"
 #include "sim/hosting/real/supervisor/config_files.hpp"
 #include "sim/hosting/real/supervisor/leader_watch.hpp"
@@ -33,6 +36,7 @@ namespace rejoin::sim::real::program {
 namespace {
 
 constexpr Duration kAskReadyEvery = 100ms;
+constexpr Duration kAnswerWithin = 5s;  // for a probe
 
 const std::vector<std::string_view> kCommandParams = {"command", "first", "others", "client"};
 
@@ -45,8 +49,10 @@ std::vector<std::string> commands_of(Machine& machine, const SystemOptions& opti
     out = {deployment.driver};
     if (!runs_commands(schedule, ClientId(machine.node().value - kFirstClientAddress))) return out;
   } else {
-    out = {text_param(options, "command"), text_param(options, "client"), deployment.leader.command,
-           options.sharding.leave.command, deployment.container.healthy};
+    out = {text_param(options, "command"), text_param(options, "client"),
+           deployment.container.healthy};
+    for (const RequestSpec* const spec : requests_of(options))
+      out.push_back(marked_command(spec->command, options));
     for (const auto& [name, command] : deployment.processes) out.push_back(command);
     out.insert(out.end(), deployment.first_start.begin(), deployment.first_start.end());
   }
@@ -70,10 +76,10 @@ class ProgramNode final : public GuestNode {
         tried_(text_param(options, "tried")),
         requests_(
             ScenarioForms::of(options, machine.node()).value()),  // problem() has accepted them
-        caller_(machine, network(), mask(), [this] { return has_programs(); }),
         supervisor_(
             *this, [this] { return readiness(); },
             [this](const auto& errand) { send_leave(errand); }),
+        caller_(*this, network(), supervisor_),
         leader_watch_(*this, supervisor_, caller_, requests_.leader.get()),
         claim_watch_(*this, [this](const auto& done) { probe_claim(done); }) {}
   ~ProgramNode() override { end_programs(); }
@@ -84,7 +90,7 @@ class ProgramNode final : public GuestNode {
   [[nodiscard]] bool is_starting() const override { return !is_ready(); }
   [[nodiscard]] bool is_out_of_service() const override {
     if (has_programs()) return !is_ready() || supervisor_.is_interfered_with();
-    return requests_.ready_port != 0 || requests_.probe ||
+    return requests_.ready_port != 0 || requests_.ready ||
            !options().deployment.first_start.empty();
   }
   void on_exit(const GuestProcess& process, int status) override {
@@ -103,7 +109,8 @@ class ProgramNode final : public GuestNode {
     const std::string client = text_param(options(), "client");
     if (!client.empty()) {
       client_ =
-          std::make_unique<ClientProgram>([this](const Diagnosis& what) { on_failure(what); });
+          std::make_unique<ClientProgram>([this](const Diagnosis& what) { on_failure(what); },
+                                          [this](std::string_view line) { log_output(line); });
       const std::string problem = client_->start(os(), command_of(client));
       if (!problem.empty()) return on_failure({"not-started", "the client program: " + problem});
     }
@@ -120,7 +127,7 @@ class ProgramNode final : public GuestNode {
     is_launched_ = true;
     launched_ = now();
     ask_ready();
-    if (options().sharding.repaired.is_ready || requests_.sharding.repaired) claim_watch_.start();
+    if (options().sharding.repaired.is_ready || requests_.repaired) claim_watch_.start();
   }
   void forget_programs() override {
     client_.reset();
@@ -131,7 +138,7 @@ class ProgramNode final : public GuestNode {
   }
   void on_own_timer() override { ask_ready(); }
   [[nodiscard]] bool is_ready() const override {
-    return is_ready_ || (!requests_.probe && is_listening());
+    return is_ready_ || (!requests_.ready && is_listening());
   }
   [[nodiscard]] bool is_listening() const { return is_launched_ && is_open(requests_.ready_port); }
   [[nodiscard]] Operable::Stage readiness() const {
@@ -140,25 +147,26 @@ class ProgramNode final : public GuestNode {
   }
   void probe_claim(const std::function<void(bool)>& done) {
     const bool is_readiness = options().sharding.repaired.is_ready;
-    if (is_readiness && (is_ready() || !requests_.probe)) return done(is_ready());
-    caller_.probe(is_readiness ? *requests_.probe : *requests_.sharding.repaired, Intent::probe,
-                  [this, is_readiness, done](bool has_succeeded, std::string_view /*value*/) {
-                    is_ready_ = is_ready_ || (is_readiness && has_succeeded && has_programs());
-                    done(has_succeeded);
+    if (is_readiness && (is_ready() || !requests_.ready)) return done(is_ready());
+    caller_.probe(is_readiness ? *requests_.ready : *requests_.repaired, kAnswerWithin,
+                  [this, is_readiness, done](const Caller::Probed& result) {
+                    is_ready_ =
+                        is_ready_ || (is_readiness && result.has_succeeded && has_programs());
+                    done(result.has_succeeded);
                   });
   }
   void send_leave(const std::shared_ptr<Errand>& errand) {
-    caller_.probe(*requests_.sharding.leave, Intent::probe,
-                  [errand](bool has_succeeded, std::string_view why) {
-                    if (!has_succeeded) errand->failure = '`' + std::string(why) + '`';
-                    errand->is_over = true;
-                  });
+    caller_.probe(*requests_.leave, 0ns, [errand](const Caller::Probed& result) {
+      if (!result.has_succeeded) errand->failure = '`' + result.why + '`';
+      if (!errand->command.empty()) errand->output = result.text;
+      errand->is_over = true;
+    });
   }
   void ask(const SystemRequest& request) override {
-    const ShardingForms& sharding = requests_.sharding;
     if (request.asks_for_owners)
-      return caller_.ask_for_owners(*sharding.owners, options().sharding.owners.output, request);
-    if (request.direct && sharding.own_copy) return caller_.ask(*sharding.own_copy, request);
+      return caller_.ask_for_owners(*requests_.owners, requests_.owners_pointer, request);
+    if (request.direct && requests_.own_copy)
+      return caller_.ask({invocation_of(*requests_.own_copy, request)}, request);
     if (request.kind == OperationKind::transaction) {
       const std::vector<Invocation> invocations = requests_.functions.invocations_of(request);
       if (!invocations.empty()) return caller_.ask(invocations, request);
@@ -168,9 +176,9 @@ class ProgramNode final : public GuestNode {
                          " of the model " + hosting::model_of(request));
       }
     }
-    const auto form = requests_.forms.find(request.kind);
-    if (form != requests_.forms.end()) {
-      caller_.ask(*form->second, request);
+    const auto form = requests_.plain.find(request.kind);
+    if (form != requests_.plain.end()) {
+      caller_.ask({invocation_of(*form->second, request)}, request);
     } else if (client_) {
       client_->ask(request, [this, request](const SystemAnswer& answer) {
         machine().answer(request, answer);
@@ -205,6 +213,9 @@ class ProgramNode final : public GuestNode {
   // The last probe may be 100 ms old, so a request gets one of its own.
   void refuse(const SystemRequest& request) override {
     constexpr Duration kProbeWaitMax = 10ms;
+    // A command takes too long for that.
+    if (requests_.ready && requests_.ready->protocol() == Protocol::command)
+      return caller_.refuse(request, "`ready` has not succeeded yet" + last_refusal_);
     if (!is_listening()) {
       return caller_.refuse(request, "nobody listens on port " +
                                          std::to_string(requests_.ready_port) + "; open are " +
@@ -216,11 +227,11 @@ class ProgramNode final : public GuestNode {
       is_ready_ ? ask(request) : caller_.refuse(request, *why);
     };
     after(kProbeWaitMax, decide);
-    caller_.probe(*requests_.probe, Intent::probe,
-                  [this, why, decide](bool is_ready, std::string_view failure) {
-                    *why = "`ready` failed: " + std::string(failure);
+    caller_.probe(*requests_.ready, kAnswerWithin,
+                  [this, why, decide](const Caller::Probed& result) {
+                    *why = "`ready` failed: " + result.why;
                     if (!has_programs()) return;
-                    is_ready_ = is_ready_ || is_ready;
+                    is_ready_ = is_ready_ || result.has_succeeded;
                     after(0ns, decide);
                   });
   }
@@ -234,7 +245,7 @@ class ProgramNode final : public GuestNode {
     if (is_ready_) return;
     const std::uint16_t port = requests_.ready_port;
     has_listened_ = has_listened_ || port == 0 || is_open(port);
-    if (requests_.probe) {
+    if (requests_.ready) {
       // Otherwise the watch for the claim sends the same request.
       if (!options().sharding.repaired.is_ready) ask_for_ready();
     } else {
@@ -254,21 +265,21 @@ class ProgramNode final : public GuestNode {
   }
 
   void ask_for_ready() {
-    constexpr Nanoseconds kAnswerWithin = 5'000'000'000;
-    if (is_asking_ && now() - asked_ < kAnswerWithin) return;
+    if (is_asking_ && now() - asked_ < kAnswerWithin.count()) return;
     asked_ = now();
     is_asking_ = true;
-    caller_.probe(*requests_.probe, Intent::probe,
-                  [this](bool is_ready, std::string_view /*value*/) {
-                    is_asking_ = false;
-                    is_ready_ = is_ready_ || is_ready;
-                  });
+    caller_.probe(*requests_.ready, kAnswerWithin, [this](const Caller::Probed& result) {
+      is_asking_ = false;
+      is_ready_ = is_ready_ || result.has_succeeded;
+      last_refusal_ = result.has_succeeded ? "" : ": " + result.why;
+    });
   }
 
-  std::string tried_;  // the version; empty: it has been compared, or need not be
+  std::string last_refusal_;  // of `ready`, after a colon
+  std::string tried_;         // the version; empty: it has been compared, or need not be
   ScenarioForms requests_;
-  Caller caller_;
   Supervisor supervisor_;
+  Caller caller_;
   LeaderWatch leader_watch_;
   ClaimWatch claim_watch_;
   std::unique_ptr<ClientProgram> client_;
@@ -303,9 +314,7 @@ std::string problem_of_deployment(const SystemOptions& options) {
                                                  {"driver", deployment.driver}};
   if (deployment.first_start.empty()) {
     commands.insert(deployment.processes.begin(), deployment.processes.end());
-    commands.emplace("leader", deployment.leader.command);
     commands.emplace("healthy", deployment.container.healthy);
-    commands.emplace("leave", options.sharding.leave.command);
   } else {
     commands.emplace("first-start", deployment.first_start.front());
   }
@@ -320,10 +329,39 @@ std::string problem_of_deployment(const SystemOptions& options) {
     if (text_param(options, name).empty() || !text_param(options, "command").empty()) continue;
     return fmt::format("`{}` adds arguments to `program`, and there are only `processes`", name);
   }
-  for (const std::string_view name :
-       {"client", "read", "direct-read", "write", "remove", "functions"}) {
-    if (deployment.driver.empty() || text_param(options, normal_name(name)).empty()) continue;
-    return fmt::format("the `driver` gets all requests, so `{}` would have no effect", name);
+  if (deployment.driver.empty()) return {};
+  if (!text_param(options, "client").empty())
+    return "`client` would have no effect, because the `driver` gets all operations without a "
+           "request";
+  const auto gets = [&options](OperationKind kind) { return driver_gets(options, kind); };
+  if (std::ranges::none_of(std::array{OperationKind::read, OperationKind::write,
+                                      OperationKind::remove, OperationKind::transaction},
+                           gets))
+    return "`driver` would have no effect, because every operation has a request";
+  return {};
+}
+
+// Of the programs and files that the requests need.
+std::string problem_of_requests(const SystemOptions& options, const ScenarioForms& forms,
+                                NodeId node) {
+  for (const RequestSpec* const spec : requests_of(options)) {
+    if (!options.deployment.first_start.empty()) break;
+    const std::string wrong =
+        problem_of_executable(options, marked_command(spec->command, options));
+    const char* const name = spec == &options.deployment.leader.request ? "leader"
+                             : spec == &options.sharding.leave          ? "leave"
+                                                                        : "run";
+    if (!wrong.empty()) return fmt::format("for `{}`, {}", name, wrong);
+  }
+  if (options.requests.tls && std::ranges::any_of(forms.all(), &RequestForm::uses_tls)) {
+    if (const auto context = load_tls(options, node); !context) return context.error();
+  }
+  if (options.requests.proto.empty()) return {};
+  const auto types = load_proto(options);
+  if (!types) return types.error();
+  for (const RequestForm* const form : forms.all()) {
+    if (const std::string wrong = form->misfit(**types); !wrong.empty())
+      return '`' + form->name() + "` does not fit `proto`: " + wrong;
   }
   return {};
 }
@@ -332,13 +370,14 @@ bool has_client_program(const SystemOptions& options) {
   return !text_param(options, "client").empty() || !options.deployment.driver.empty();
 }
 
-std::string problem_of_node(const SystemOptions& options) {
+std::string problem_of_node(const SystemOptions& options, NodeId node) {
   if (std::string needed = problem_of_needs(options); !needed.empty()) return needed;
   std::string wrong = problem_of_machine(options, kCommandParams);
   if (wrong.empty()) wrong = problem_of_deployment(options);
   if (!wrong.empty()) return wrong;
   const auto requests = ScenarioForms::of(options);
   if (!requests) return requests.error();
+  if (wrong = problem_of_requests(options, *requests, node); !wrong.empty()) return wrong;
   SystemOptions filled = options;
   change_requests(filled, [&options](std::string& text) { text = with_dotenv(text, options); });
   if (!ScenarioForms::of(filled))
@@ -350,7 +389,7 @@ std::string problem_of_node(const SystemOptions& options) {
 std::string problem(const SystemOptions& role) {
   for (const NodeId node : distinct_nodes(role)) {
     const auto options = options_on(role, node);
-    const std::string wrong = options ? problem_of_node(*options) : options.error();
+    const std::string wrong = options ? problem_of_node(*options, node) : options.error();
     if (wrong.empty()) continue;
     return role.deployment.per_node.empty() ? wrong : "on " + to_name(node) + ", " + wrong;
   }
@@ -376,9 +415,12 @@ std::vector<std::string> doubts(const SystemOptions& options) {
   std::vector<std::string> out;
   if (std::string note = check_dollars(options).value_or(""); !note.empty())
     out.push_back(std::move(note));
-  if (!text_param(options, "value").empty() && !requests->forms.contains(OperationKind::read) &&
-      !requests->direct_read) {
-    out.emplace_back("`value` has no effect without `read`");
+  const auto takes_value = [](const RequestForm* form) {
+    return form->rules.output_field == "value";
+  };
+  if (!text_param(options, "value").empty() && std::ranges::none_of(requests->all(), takes_value)) {
+    out.emplace_back(requests->own_copy ? "`value` has no effect, because each read has an `output`"
+                                        : "`value` has no effect without `read`");
   }
   const std::vector<NodeId> nodes = {NodeId(1)};
   for (const char* const name : {"command", "first", "others", "client", "environment"}) {
@@ -396,22 +438,21 @@ std::vector<std::string> doubts(const SystemOptions& options) {
 // What a scenario has to say before clients can do this.
 std::string lacks(const SystemOptions& options, OperationKind kind) {
   if (has_client_program(options)) return {};
-  const std::string name(form_param(kind));
-  if (name.empty() || !text_param(options, name).empty()) return {};
+  const std::string name = request_name(kind);
+  if (name.empty() || !request_for(options, kind).empty()) return {};
   return '`' + name + "`, how clients ask for it: " + name +
          (kind == OperationKind::write ? ": \"PUT :8080/{key} {value}\"" : ": \"GET :8080/{key}\"");
 }
 
 Capabilities capabilities(const SystemOptions& options) {
-  const auto has = [&options](std::string_view name) {
-    return options.params.has(name) && !text_param(options, name).empty();
-  };
+  const Requests& requests = options.requests;
   // A client program is told which reads are direct.
-  const bool has_client = has("client") || !options.deployment.driver.empty();
-  return {.shows_readiness = has_client || has("ready") || has("read") || has("write") ||
-                             has("remove") || has("functions"),
-          .is_checked_by_reads = has_client || has("read"),
-          .reads_own_copy = has("direct_read") || (has_client && !has("read"))};
+  const bool has_client = options.params.has("client") && has_client_program(options);
+  return {.shows_readiness = has_client || !requests.ready.empty() || !requests.read.empty() ||
+                             !requests.write.empty() || !requests.remove.empty() ||
+                             !requests.functions.empty(),
+          .is_checked_by_reads = has_client || !requests.read.empty(),
+          .reads_own_copy = !requests.direct_read.empty() || (has_client && requests.read.empty())};
 }
 
 std::string model_problem(const SystemOptions& options, std::string_view model,
@@ -419,7 +460,9 @@ std::string model_problem(const SystemOptions& options, std::string_view model,
   const auto requests = forms_of(options);
   const history::Workload* const workload = history::Workloads::find(model);
   if (!requests || workload == nullptr) return {};  // reported elsewhere
-  return requests->functions.problem(*workload, params, has_client_program(options));
+  return requests->functions.problem(
+      *workload, params,
+      !text_param(options, "client").empty() || driver_gets(options, OperationKind::transaction));
 }
 
 std::vector<ParamSpec> params() {
@@ -433,27 +476,14 @@ std::vector<ParamSpec> params() {
        .choices = {}},
       optional_text("first", "additional arguments for node-1, or the first node of the role"),
       optional_text("others", "additional arguments for the other nodes"),
-      optional_text("ready",
-                    "readiness probe; requests fail until it succeeds: GET :8080/ready, or :8080"),
       {.name = "listens_within",
        .type = ParamType::duration,
        .unit = "",
        .fallback = "30s",
        .help = "time within which a started program must open its port",
        .choices = {}},
-      optional_text("read", "how a client reads: GET :8080/kv/{key}"),
-      optional_text("direct_read",
-                    "how a client reads the own copy of a node: GET :8500/v1/kv/{key}?stale"),
-      optional_text("write", "how a client writes: PUT :8080/kv/{key} {value}"),
-      optional_text("remove", "how a client deletes: DELETE :8080/kv/{key}"),
-      optional_text("functions",
-                    "for a workload with a model, a map from each function to its request, or to "
-                    "request, output, null-if, false-if and refused-if"),
       optional_text("client",
-                    "your own client program, driven by JSON lines, instead of these requests"),
-      optional_text("value", "JSON pointer to the value in a response: /data/value"),
-      optional_text("redis_password", "sent with AUTH before each Redis request: {env:PASSWORD}"),
-      optional_text("redis_user", "the user whose password that is"),
+                    "your own client program on each node, for the operations without a request"),
       optional_text("needs",
                     "the software that must be installed: etcd, of Debian's package etcd-server"),
       optional_text("tried", "the tested version, as the program prints it: Version: 2.9.10"),
@@ -467,7 +497,7 @@ std::vector<ParamSpec> params() {
        .fallback = "false",
        .help = "clients retry, because the server applies a repeated write only once",
        .choices = {}}};
-  for (ParamSpec& each : http_params()) out.push_back(std::move(each));
+  for (ParamSpec& each : request_params()) out.push_back(std::move(each));
   for (ParamSpec& each : machine_params()) out.push_back(std::move(each));
   return out;
 }

@@ -110,10 +110,18 @@ void Activity::count(const Operation& operation) {
     count(operation, by_kind_[static_cast<std::size_t>(*kind)],
           is_outage ? Excuse::timeline : excuse);
 
+  // A read has no effect, so nothing stays in doubt once the same read has been answered.
+  const auto subject = [&operation] {
+    return operation.kind == OperationKind::read ? std::pair(operation.key, operation.via)
+                                                 : std::pair<Key, NodeId>();
+  };
+  if (!unusable_replies_.empty() && operation.kind == OperationKind::read &&
+      has_succeeded(operation))
+    unusable_replies_.erase(subject());
   if (rejections_.empty()) return;
   const auto rejection = rejections_.extract(operation.id);
-  if (rejection && is_unexplained && !is_outage && unusable_reply_.empty())
-    unusable_reply_ = rejection.mapped();
+  if (rejection && is_unexplained && !is_outage)
+    unusable_replies_.emplace(subject(), rejection.mapped());
 }
 
 void Activity::count_functions(const Operation& operation, Excuse excuse) {
@@ -209,10 +217,11 @@ void Activity::check_load() {
   for (const auto& [name, outcomes] : functions_) {
     if (outcomes.failed >= kEnoughAttempts && has_served_both) demand(name, outcomes);
   }
-  if (unusable_reply_.empty() || !never_served(record_.served).empty()) return;
+  if (unusable_replies_.empty() || !never_served(record_.served).empty()) return;
+  const std::string& why = unusable_replies_.begin()->second;
   record_.warn({"unusable-reply",
-                "the client could not use a reply of the healthy system: " + unusable_reply_,
-                {{kFieldRejected, unusable_reply_}}});
+                "the client could not use a reply of the healthy system: " + why,
+                {{kFieldRejected, why}}});
 }
 
 std::vector<UntriedLoad> Activity::untried() const {

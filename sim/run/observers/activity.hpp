@@ -90,7 +90,8 @@ class Activity final : public RunObserver {
   std::map<std::string, Outcomes> functions_;  // and `txn`, for several micro-operations at once
   std::map<OperationKind, std::string> last_refusals_;
   std::map<RequestId, std::string> rejections_;  // of replies to open requests
-  std::string unusable_reply_;                   // why the first without an excuse was
+  // Why replies without an excuse were rejected. Those of reads are kept by their key and `via`.
+  std::map<std::pair<Key, NodeId>, std::string> unusable_replies_;
   Disturbances drawn_;
   Disturbances scripted_;
   bool shows_leader_ = false;

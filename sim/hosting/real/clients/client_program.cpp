@@ -1,9 +1,12 @@
 #include "sim/hosting/real/clients/client_program.hpp"
 
+#include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
+#include "model/text/strings.hpp"
 #include "sim/history/json.hpp"
 #include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/json_text.hpp"
@@ -13,6 +16,32 @@
 namespace rejoin::sim::real {
 
 namespace {
+
+constexpr std::size_t kAnswerSearchesMax = 32;  // in one line
+
+bool is_log_record(const nlohmann::json& json) {
+  return std::ranges::any_of(std::array{"jsonrpc", "op", "level", "msg", "message", "event"},
+                             [&json](const char* name) { return json.contains(name); });
+}
+
+bool is_answer(const nlohmann::json& json) {
+  if (!json.is_object() || !json.contains("id") || !json["id"].is_number_unsigned()) return false;
+  const auto result = json.find("result");
+  return result != json.end() && result->is_string() &&
+         (!is_log_record(json) ||
+          is_any_of(result->get<std::string>(),
+                    {"ok", "value", "not-found", "refused", "not-owner"})) &&
+         !json.contains("jsonrpc");
+}
+
+// To take such a line for a log would turn every operation into a timeout.
+bool is_mistaken_answer(std::string_view line) {
+  const auto json = nlohmann::json::parse(line, nullptr, false);
+  if (json.is_object())
+    return !is_log_record(json) && (json.contains("id") || json.contains("result"));
+  return line.starts_with("{\"id\"") ||
+         (line.starts_with("{'id'") && line.find("'result'") != line.npos);
+}
 
 std::optional<SystemAnswer> answer_of(const nlohmann::json& line) {
   const auto given = line.find("result");
@@ -71,20 +100,34 @@ void ClientProgram::ask(const SystemRequest& request, Answer answer) {
 
 void ClientProgram::read(std::string_view line) {
   if (notice_.has(line)) return;
-  reject_deep_json(line, "the client program");
-  const auto json = nlohmann::json::parse(line, nullptr, false);
   const auto fail = [&](std::string_view why) {
     failure_({"invalid-client-output",
               "the client program wrote " + json_text(line) + ", " + std::string(why)});
   };
-  if (!json.is_object() || !json.contains("id") || !json["id"].is_number_unsigned()) {
-    return fail("and not an answer such as {\"id\":7,\"result\":\"ok\"}");
+  // A library may have printed something without a line break.
+  std::string_view text = line;
+  nlohmann::json json;
+  for (std::size_t tries = 0, at = 0; !is_answer(json); ++tries, ++at) {
+    at = line.find('{', at);
+    if (at == std::string_view::npos || tries == kAnswerSearchesMax) {
+      if (!is_mistaken_answer(line)) return on_other_line_(line);
+      return fail("and not an answer such as {\"id\":7,\"result\":\"ok\"}");
+    }
+    text = line.substr(at);
+    reject_deep_json(text, "the client program");
+    json = nlohmann::json::parse(text, nullptr, false);
   }
-  auto found = open_.extract(json["id"].get<std::uint64_t>());
+  const auto id = json["id"].get<std::uint64_t>();
+  auto found = open_.extract(id);
+  // A program that logs its answers repeats each of them.
+  const bool has_prefix = !trimmed(line.substr(0, line.size() - text.size())).empty();
+  if (has_prefix) on_other_line_(found.empty() ? line : line.substr(0, line.size() - text.size()));
+  if (found.empty() && (has_prefix || taken_from_logs_.erase(id) != 0)) return;
   if (found.empty()) return fail("and no such request is open");
+  if (has_prefix) taken_from_logs_.insert(id);
   const Open& open = found.mapped();
   const auto answer =
-      open.micro_ops == 0 ? answer_of(json) : transaction_answer_of(json, line, open.micro_ops);
+      open.micro_ops == 0 ? answer_of(json) : transaction_answer_of(json, text, open.micro_ops);
   if (answer) return open.answer(*answer);
   fail(open.micro_ops == 0
            ? "and a result is ok, value (with a text), not-found, not-owner or refused"

@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -27,7 +28,9 @@ class ClientProgram {
  public:
   using Answer = std::function<void(const SystemAnswer&)>;
   using Failure = std::function<void(const Diagnosis& what)>;
-  explicit ClientProgram(Failure failure) : failure_(std::move(failure)) {}
+  // `on_other_line` gets the output that is no answer, such as the messages of a library.
+  ClientProgram(Failure failure, Lines::Reader on_other_line)
+      : failure_(std::move(failure)), on_other_line_(std::move(on_other_line)) {}
 
   // What does not let it start; empty: nothing.
   [[nodiscard]] std::string start(Linux& os, const Command& command);
@@ -41,10 +44,12 @@ class ClientProgram {
   void read(std::string_view line);
 
   const Failure failure_;  // it wrote what is no answer
+  const Lines::Reader on_other_line_;
   std::shared_ptr<Feed> input_;
   SdkNotice notice_;
   std::uint64_t last_id_ = 0;
   std::map<std::uint64_t, Open> open_;
+  std::set<std::uint64_t> taken_from_logs_;  // Their answers followed other text in a line.
 };
 
 }  // namespace rejoin::sim::real

@@ -35,7 +35,8 @@ class DriverMachine final : public GuestNode {
                 [this, request](const SystemAnswer& answer) { machine().answer(request, answer); });
   }
 
-  ClientProgram driver_{[this](const Diagnosis& what) { on_failure(what); }};
+  ClientProgram driver_{[this](const Diagnosis& what) { on_failure(what); },
+                        [this](std::string_view line) { on_line(line); }};
   // It has no named processes: it runs commands, and tells the setup when the driver runs.
   Supervisor supervisor_{
       *this, [this] { return is_ready() ? Operable::Stage::ready : Operable::Stage::starting; }};

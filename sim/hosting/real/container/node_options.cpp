@@ -27,31 +27,18 @@ void set_text(SystemOptions& options, std::string_view param, const std::string&
   options.params.set(param, text.empty() ? std::string("none") : text);
 }
 
-// Calls `change` with the port of the request that begins at `from`: `800{number}` in
-// `GET :800{number}/kv`.
-void change_port(std::string& text, std::size_t from, const Change& change) {
-  // The name of a header ends with a colon.
-  const std::size_t word_end = text.find_first_of(": \n", from);
-  if (word_end == std::string::npos || (text[word_end] == ':' && word_end != from)) return;
-  const std::size_t colon = text.find_first_not_of(' ', word_end);
-  if (colon == std::string::npos || text[colon] != ':') return;
-  std::string port = text.substr(colon + 1, text.find_first_of("/ \n", colon) - colon - 1);
-  const std::size_t size = port.size();
-  change(port);
-  text.replace(colon + 1, size, port);
-}
-
+// Calls `change` with the port of each request: `800{number}` in `GET :800{number}/kv`.
 void change_ports(SystemOptions& options, const Change& change) {
-  std::vector<std::string> functions = split_at(text_param(options, "functions"), "\n");
-  const std::string password = text_param(options, "redis_password");
-  change_requests(options, [&change](std::string& text) { change_port(text, 0, change); });
-  set_text(options, "redis_password", password);
-  // Each line is `NAME: VALUE`.
-  for (std::string& line : functions) {
-    if (const std::size_t colon = line.find(": "); colon != std::string::npos)
-      change_port(line, colon + 2, change);
+  for (RequestSpec* const spec : requests_of(options)) {
+    std::string& text = spec->request;
+    const std::size_t colon =
+        text.starts_with(':') ? 0 : text.find_first_not_of(' ', text.find(' '));
+    if (colon == std::string::npos || text[colon] != ':') continue;
+    std::string port = text.substr(colon + 1, text.find_first_of("/ \n", colon) - colon - 1);
+    const std::size_t size = port.size();
+    change(port);
+    text.replace(colon + 1, size, port);
   }
-  set_text(options, "functions", join(functions, "\n"));
 }
 
 Options with_own_ports(SystemOptions options, NodeId node) {
@@ -104,16 +91,17 @@ bool have_own_ports(const SystemOptions* role) {
 }  // namespace node_options
 
 void change_requests(SystemOptions& options, const std::function<void(std::string&)>& change) {
-  for (const char* const param : {"ready", "read", "direct_read", "write", "remove", "functions",
-                                  "headers", "redis_user", "redis_password"}) {
+  for (const char* const param : {"headers", "redis_user", "redis_password"}) {
     std::string text = text_param(options, param);
     change(text);
     node_options::set_text(options, param, text);
   }
-  Sharding& sharding = options.sharding;
-  for (std::string* const request : {&options.deployment.leader.request, &sharding.owners.request,
-                                     &sharding.repaired.request, &sharding.leave.request}) {
-    change(*request);
+  for (RequestSpec* const spec : requests_of(options)) {
+    change(spec->request);
+    for (auto& [name, value] : spec->headers) change(value);
+  }
+  if (std::optional<S3Settings>& s3 = options.requests.s3) {
+    for (std::string* const text : {&s3->access_key, &s3->secret_key, &s3->region}) change(*text);
   }
 }
 
@@ -134,7 +122,7 @@ tl::expected<SystemOptions, std::string> options_on(const SystemOptions& role, N
                          joined(command, std::exchange(deployment.container.arguments, {})));
   node_options::set_text(out, "environment",
                          joined(text_param(role, "environment"), variant.environment));
-  if (deployment.is_one_shot) out.params.set("ready", std::string(":0"));
+  if (deployment.is_one_shot) out.requests.ready = {.request = ":0", .before = {}};
   return node_options::with_own_ports(std::move(out), node);
 }
 

@@ -27,19 +27,12 @@ void LeaderWatch::ask() {
   if (!std::exchange(is_answered_, false)) {
     node_.machine().show_leading(false);
     supervisor_.note_probe("took longer than `every`");
-    if (errand_ != nullptr) supervisor_.abort(errand_);
   }
   const std::uint64_t round = ++round_;
-  if (request_ != nullptr) {
-    return caller_.probe(*request_, probe_.matches.empty() ? Intent::probe : Intent::read,
-                         [this, round](bool has_succeeded, std::string_view value) {
-                           conclude(round, has_succeeded, has_succeeded ? value : "");
-                         });
-  }
-  errand_ = std::make_shared<Errand>(Errand{.command = probe_.command, .is_quiet = true});
-  supervisor_.run_now(errand_, [this, round, errand = errand_] {
-    conclude(round, errand->failure.empty(), errand->output);
-  });
+  caller_.probe(*request_, request_->protocol() == Protocol::command ? probe_.every : 0ns,
+                [this, round](const Caller::Probed& result) {
+                  conclude(round, result.has_succeeded, result.text);
+                });
 }
 
 void LeaderWatch::conclude(std::uint64_t round, bool has_succeeded, std::string_view output) {

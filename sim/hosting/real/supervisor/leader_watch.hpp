@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string_view>
 
 #include "sim/hosting/real/clients/caller.hpp"
@@ -38,7 +37,6 @@ class LeaderWatch {
   const RequestForm* const request_;
   std::uint64_t round_ = 0;
   bool is_answered_ = true;
-  std::shared_ptr<Errand> errand_;  // of this round
 };
 
 }  // namespace rejoin::sim::real

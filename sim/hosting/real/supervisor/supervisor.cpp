@@ -204,7 +204,7 @@ bool Supervisor::on_exit(const GuestProcess& process, int status) {
   if (auto running = errands_.extract(process.id)) {
     Errand& errand = *running.mapped().errand;
     errand.failure = status == 0 ? "" : ending_of(status);
-    errand.has_exited = !WIFSIGNALED(status);
+    if (!WIFSIGNALED(status)) errand.exit_status = WEXITSTATUS(status);
     errand.is_over = true;
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGSEGV) node_.on_crash(process, SIGSEGV);
     if (running.mapped().done) node_.after(0ns, std::move(running.mapped().done));
@@ -404,28 +404,40 @@ void Supervisor::run(const std::shared_ptr<Errand>& errand) {
 
 void Supervisor::leave(const std::shared_ptr<Errand>& errand) {
   node_.cluster().leaving.insert(node_.machine().node());
-  if (!errand->command.empty()) return run(errand);
+  // The operator watches a plain command like any other.
+  if (node_.options().sharding.leave == RequestSpec{.command = errand->command, .before = {}})
+    return run(errand);
   node_.after(0ns, [this, errand] { send_leave_(errand); });
 }
 
 void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done) {
+  run_now(errand, node_.command_of(errand->command, true), std::move(done));
+}
+
+void Supervisor::run_now(const std::shared_ptr<Errand>& errand, const Command& command,
+                         std::function<void()> done) {
   errand->pattern = node_.pattern_of(errand->pattern);
   errand->mask = node_.mask();
-  const auto output = std::make_shared<Lines>(node_.os(), [this, errand](std::string_view line) {
-    if (!errand->is_quiet) node_.log_output(line);
-    node_.watch_for_reports(line);
-    if (errand->hint.empty()) errand->hint = date_hint_of_line(line, node_.options());
-    std::string& all = errand->output;
-    (all += all.empty() ? "" : "\n") += line;
-    if (all.size() > supervising::kOutputBytesMax) {
-      all.erase(0, all.size() / 2);
-      warn("output-truncated",
-           '`' + errand->command + "` printed more than 16 MiB, and patterns see only the end");
-    }
-  });
-  output->report_last_line();
-  const auto pid = node_.os().spawn(node_.command_of(errand->command, true),
-                                    {.output = output, .errors = output});
+  const auto stream_to = [this, errand](std::string& all) {
+    auto out = std::make_shared<Lines>(node_.os(), [this, errand, &all](std::string_view line) {
+      if (!errand->is_quiet) node_.log_output(line);
+      node_.watch_for_reports(line);
+      if (errand->hint.empty()) errand->hint = date_hint_of_line(line, node_.options());
+      (all += all.empty() ? "" : "\n") += line;
+      if (all.size() > supervising::kOutputBytesMax) {
+        all.erase(0, all.size() / 2);
+        warn("output-truncated",
+             '`' + errand->command + "` printed more than 16 MiB, and patterns see only the end");
+      }
+    });
+    out->report_last_line();
+    return out;
+  };
+  const auto output = stream_to(errand->output);
+  const auto pid = node_.os().spawn(
+      command,
+      {.output = output, .errors = errand->splits_errors ? stream_to(errand->errors) : output});
+  errand->has_started = pid.has_value();
   if (pid) return void(errands_.emplace(*pid, Running{errand, std::move(done)}));
   errand->failure = "a failure to start it: " + pid.error();
   errand->is_over = true;

@@ -50,6 +50,8 @@ class Supervisor final : public Operable {
   [[nodiscard]] bool is_interfered_with() const;
   // Within an event of the node. `done` is not called if the errand is aborted.
   void run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done = {});
+  void run_now(const std::shared_ptr<Errand>& errand, const Command& command,
+               std::function<void()> done);
   void note_probe(std::string outcome) { last_probe_ = std::move(outcome); }
   // The node stops leading when that process group ends.
   void note_leading(int group) { leading_group_ = group; }

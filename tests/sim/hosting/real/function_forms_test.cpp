@@ -1,13 +1,30 @@
 // Templates for the functions of a model: the requests that they make, and what replies mean.
-#include "sim/hosting/real/clients/function_forms.hpp"
+#include "sim/hosting/real/requests/function_forms.hpp"
 
 #include <string>
 #include <vector>
 
+#include "model/text/strings.hpp"
 #include "tests/sim/hosting/real/rig.hpp"
+#include "tests/sim/hosting/real/wire_rig.hpp"
 
 namespace rejoin::sim::real::function_forms_test {
 namespace {
+
+// From lines such as `cas: REQUEST` and `cas.false-if: 412`.
+std::map<std::string, RequestSpec> specs_of(const std::string& lines) {
+  std::map<std::string, RequestSpec> out;
+  for (const std::string& line : split_at(lines, "\n")) {
+    const std::string name = line.substr(0, line.find(": "));
+    RequestSpec& spec = out[name.substr(0, name.find('.'))];
+    (name.ends_with(".output")       ? spec.output
+     : name.ends_with(".null-if")    ? spec.null_if.emplace_back()
+     : name.ends_with(".false-if")   ? spec.false_if.emplace_back()
+     : name.ends_with(".refused-if") ? spec.refused_if.emplace_back()
+                                     : spec.request) = line.substr(name.size() + 2);
+  }
+  return out;
+}
 
 struct Asked {
   std::string functions;
@@ -16,22 +33,23 @@ struct Asked {
 
   [[nodiscard]] std::string outcome(std::string_view bytes, std::size_t piece,
                                     std::string* sent = nullptr) const {
-    auto forms = FunctionForms::parse(functions, {});
+    auto forms = FunctionForms::parse(specs_of(functions), {});
     REQUIRE_MESSAGE(forms.has_value(), (forms ? "" : forms.error()));
     const auto invocations = forms->invocations_of(
         {.id = {}, .kind = OperationKind::transaction, .key = model, .value = ops});
     REQUIRE_FALSE(invocations.empty());
-    const Exchange exchange = FunctionForms::begin(invocations, {.host = "n", .port = 80});
-    if (sent != nullptr) *sent = exchange.request;
-    std::optional<Reply> got;
-    for (std::size_t at = 0; at < bytes.size() && !got; at += piece) {
-      got = exchange.receive(bytes.substr(at, piece), StreamState::open);
-    }
-    if (!got) got = exchange.receive({}, StreamState::closed);
-    const Reply reply = got.value_or(Reply{});
+    const Route route{.host = "n", .port = 80};
+    if (sent != nullptr)
+      *sent =
+          std::get<StreamExchange>(invocations.front().form->begin(invocations, {.route = route}))
+              .request;
+    const Reply reply =
+        reply_to_bytes(invocations, route, bytes, StreamState::closed, piece).value_or(Reply{});
     if (reply.redirect) return "to " + reply.redirect->host;
     if (!reply.answer) return "unknown";
-    return reply.answer->result == ResultKind::ok ? reply.answer->value : "refused";
+    return reply.answer->result == ResultKind::ok
+               ? FunctionForms::answer_for(invocations, reply.outputs)
+               : "refused";
   }
   // The outputs or the outcome, which must not depend on how the bytes are split.
   std::string operator()(std::string_view bytes) const {
@@ -45,11 +63,6 @@ struct Asked {
     return out;
   }
 };
-
-std::string http(int status, const std::string& body = {}) {
-  return "HTTP/1.1 " + std::to_string(status) +
-         " X\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
-}
 
 std::string bulk(const std::string& text) {
   return '$' + std::to_string(text.size()) + "\r\n" + text + "\r\n";
@@ -80,12 +93,12 @@ TEST_CASE("placeholders stand for the key, the input and its parts") {
 
 TEST_CASE("integers that come back as text are integers, unless the model has texts") {
   const Asked get{"read: GET :80/{key}", "register", kRead};
-  for (const char* const body : {"5", "5\n", "\"5\""}) CHECK(get(http(200, body)) == "[5]");
-  CHECK(get(http(200, "05")) == R"(["05"])");
-  CHECK(get(http(200, R"({"1":["-2","x"]})")) == R"([{"1":[-2,"x"]}])");
-  CHECK(get(http(404)) == "[null]");
-  CHECK(get(http(500, "5")) == "refused");
-  CHECK(Asked{"read: GET :80/{key}", "kv", kRead}(http(200, "5")) == R"(["5"])");
+  for (const char* const body : {"5", "5\n", "\"5\""}) CHECK(get(http_reply(200, body)) == "[5]");
+  CHECK(get(http_reply(200, "05")) == R"(["05"])");
+  CHECK(get(http_reply(200, R"({"1":["-2","x"]})")) == R"([{"1":[-2,"x"]}])");
+  CHECK(get(http_reply(404)) == "[null]");
+  CHECK(get(http_reply(500, "5")) == "refused");
+  CHECK(Asked{"read: GET :80/{key}", "kv", kRead}(http_reply(200, "5")) == R"(["5"])");
   CHECK(Asked{kLists, "list-append", kRead}("*1\r\n" + bulk("5")) == "[[5]]");
   CHECK(Asked{"read: redis :1 MGET {key}\nread.output: /0/a~1b", "register",
               kRead}("*1\r\n" + bulk(R"({"a/b":"5"})")) == "[5]");
@@ -93,29 +106,30 @@ TEST_CASE("integers that come back as text are integers, unless the model has te
 
 TEST_CASE("an output that is not found is an input error, and not lost data") {
   Asked get{"read: GET :80/{key}\nread.output: /v", "register", kRead};
-  CHECK(get(http(200, R"({"v":null})")) == "[null]");
-  CHECK_THROWS_WITH(get(http(200, "{}")), doctest::Contains("add `null-if: /v = null`"));
+  CHECK(get(http_reply(200, R"({"v":null})")) == "[null]");
+  CHECK_THROWS_WITH(get(http_reply(200, "{}")), doctest::Contains("add `null-if: /v = null`"));
   get.functions += "\nread.null-if: /v = null";
-  CHECK(get(http(200, "{}")) == "[null]");
-  CHECK(get(http(200, R"({"v":"1"})")) == "[1]");
-  CHECK_THROWS_WITH(get(http(200, "<p>")), doctest::Contains("it is not JSON"));
+  CHECK(get(http_reply(200, "{}")) == "[null]");
+  CHECK(get(http_reply(200, R"({"v":"1"})")) == "[1]");
+  for (const char* const body : {"<p>", R"({"v":)", ""})
+    CHECK(get(http_reply(200, body)) == "refused");
 }
 
 TEST_CASE("a cas reports a mismatch only for the replies that the scenario names") {
   const std::string put = "cas: PUT :80/{key} {value}\ncas.false-if: ";
   const Asked status{put + "412", "cas-register", kCas};
-  CHECK(status(http(200, "done")) == "[null]");
-  CHECK(status(http(412)) == "[false]");
-  CHECK(status(http(200, "false")) == "[false]");
-  CHECK(status(http(400)) == "refused");
-  CHECK(status(http(503)) == "unknown");
+  CHECK(status(http_reply(200, "done")) == "[null]");
+  CHECK(status(http_reply(412)) == "[false]");
+  CHECK(status(http_reply(200, "false")) == "[false]");
+  CHECK(status(http_reply(400)) == "refused");
+  CHECK(status(http_reply(503)) == "unknown");
   const Asked content{put + "/succeeded = null", "cas-register", kCas};
-  CHECK(content(http(200, R"({"succeeded":true})")) == "[null]");
-  CHECK(content(http(200, "{}")) == "[false]");
-  for (const int other : {202, 500}) CHECK(content(http(other, "{}")) == "unknown");
+  CHECK(content(http_reply(200, R"({"succeeded":true})")) == "[null]");
+  CHECK(content(http_reply(200, "{}")) == "[false]");
+  for (const int other : {202, 500}) CHECK(content(http_reply(other, "{}")) == "unknown");
   const Asked omitted{put + "/succeeded = false", "cas-register", kCas};
-  CHECK(omitted(http(200, R"({"succeeded":false})")) == "[false]");
-  CHECK_THROWS_WITH(omitted(http(200, "{}")), doctest::Contains("`/succeeded = null`"));
+  CHECK(omitted(http_reply(200, R"({"succeeded":false})")) == "[false]");
+  CHECK_THROWS_WITH(omitted(http_reply(200, "{}")), doctest::Contains("`/succeeded = null`"));
   const Asked script{"cas: redis :1 FCALL f 1 {key} {value}\ncas.false-if: reply = 0",
                      "cas-register", kCas};
   CHECK(script(":1\r\n") == "[null]");
@@ -132,13 +146,14 @@ TEST_CASE("a change that returns something has the reply as its output") {
   CHECK(pop("-READONLY x\r\n") == "refused");
   CHECK(pop("$1\r\n") == "unknown");
   const Asked post{"dequeue: POST :80/pop\ndequeue.null-if: reply = empty", "queue", dequeue};
-  CHECK(post(http(200, "7")) == "[7]");
-  for (const std::string& none : {http(204), http(200, "empty")}) CHECK(post(none) == "[null]");
-  CHECK(post(http(500)) == "unknown");
+  CHECK(post(http_reply(200, "7")) == "[7]");
+  for (const std::string& none : {http_reply(204), http_reply(200, "empty")})
+    CHECK(post(none) == "[null]");
+  CHECK(post(http_reply(500)) == "unknown");
   CHECK_THROWS_WITH((Asked{"commit: POST :80/", "kafka", R"([["commit",null,{"9":1}]])"}("")),
                     doctest::Contains("has no {value}"));
-  CHECK(Asked{"send: POST :80/{key} {value}", "kafka", R"([["send","9",1]])"}(http(200, "4")) ==
-        "[4]");
+  CHECK(Asked{"send: POST :80/{key} {value}", "kafka",
+              R"([["send","9",1]])"}(http_reply(200, "4")) == "[4]");
   CHECK(Asked{kLists, "list-append", R"([["append",1,5]])"}(":3\r\n") == "[null]");
   CHECK(Asked{"increment: redis :1 INCRBY c {value}", "counter",
               R"([["increment",null,-1]])"}(":-1\r\n") == "[null]");
@@ -168,10 +183,10 @@ TEST_CASE("a transaction in Redis is refused only if Redis has discarded it") {
 TEST_CASE("one request can carry a whole transaction") {
   const Asked txn{"txn: POST :80/ {ops}\ntxn.output: /out\ntxn.refused-if: /aborted = true",
                   "list-append", kAppendAndRead};
-  CHECK(txn(http(200, R"({"out":[null,["5"]]})")) == "[null,[5]]");
-  CHECK(txn(http(200, R"({"aborted":true})")) == "refused");
-  CHECK(txn(http(500, R"({"aborted":true})")) == "unknown");
-  CHECK(Asked{"txn: POST :80/ {ops}", "list-append", kRead}(http(404)) == "refused");
+  CHECK(txn(http_reply(200, R"({"out":[null,["5"]]})")) == "[null,[5]]");
+  CHECK(txn(http_reply(200, R"({"aborted":true})")) == "refused");
+  CHECK(txn(http_reply(500, R"({"aborted":true})")) == "unknown");
+  CHECK(Asked{"txn: POST :80/ {ops}", "list-append", kRead}(http_reply(404)) == "refused");
 }
 
 TEST_CASE("templates that cannot serve a model are rejected before the run") {
@@ -204,15 +219,15 @@ TEST_CASE("templates that cannot serve a model are rejected before the run") {
       {"set", R"(functions: { add: { request: "PUT :80/ {value}", false-if: 409 } })",
        "cannot have `false-if`"},
       {"cas-register", cas(put + ", output: a"), "has the output `a`"},
-      {"cas-register", cas(put + ", true-if: 200"), "unknown field `true-if`"},
-      {"cas-register", cas("false-if: 412"), "has no `request`"},
-      {"cas-register", cas("request: redis :1 X, false-if: 412"), "for Redis, write"},
+      {"cas-register", cas(put + ", true-if: 200"), "unknown key `true-if`"},
+      {"cas-register", cas("false-if: 412"), "needs `request` or `run`"},
+      {"cas-register", cas("request: redis :1 X, false-if: 412"), "for other replies, write"},
       {"cas-register", cas("request: redis :1 EVAL 'a b"), "single quotes"},
       {"list-append", plain + R"(, functions: { append: "POST :80/{key} {value}" })",
        "has transactions"},
       {"list-append", "functions: { txn: POST :80/ }", "has no {ops}"},
       {"list-append", "functions: { apend: POST :80/ }", "did you mean `append`?"},
-      {"list-append", "functions: POST :80/", "expected a map"}};
+      {"list-append", "functions: POST :80/", "takes a map"}};
   for (const auto& each : cases) {
     const std::string found = problem(each[0], each[1]);
     CHECK_MESSAGE(found.find(each[2]) != std::string::npos, each[1], ": ", found);

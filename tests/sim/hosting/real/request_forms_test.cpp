@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/hosting/real/clients/request_forms.hpp"
+#include "tests/sim/hosting/real/wire_rig.hpp"
 
 namespace rejoin::sim::real::request_forms_test {
 namespace {
@@ -15,36 +15,16 @@ constexpr const char* kPut = "PUT :80/{key} {value}";
 constexpr const char* kRedisGet = "redis :6379 GET {key}";
 constexpr const char* kRedisSet = "redis :6379 SET {key} {value}";
 
-SystemRequest asking(const std::string& key) {
-  SystemRequest out;
-  out.id = {ClientId(1), 17};
-  out.key = key;
-  out.value = "client-1/17";
-  return out;
+std::string sent(const std::string& text, const std::string& key = "key 1",
+                 const FormOptions& options = {}, bool asking = false) {
+  const auto form = parsed_form(spec_of_request(text), options);
+  const std::vector invocations = {plain_invocation(*form, Intent::write, key)};
+  const Sending sending{.route = {.host = "n", .port = form->port(), .asking = asking}};
+  return std::get<StreamExchange>(form->begin(invocations, sending)).request;
 }
 
-std::unique_ptr<RequestForm> form(std::string_view text, const FormOptions& options) {
-  auto parsed = RequestForm::parse(text, options);
-  REQUIRE_MESSAGE(parsed.has_value(), text);
-  return *std::move(parsed);
-}
-
-std::string sent(std::string_view text, const std::string& key = "key 1",
-                 const FormOptions& options = {}) {
-  const auto parsed = form(text, options);
-  return parsed->begin(Intent::write, asking(key), {.host = "n", .port = parsed->port()}).request;
-}
-
-std::string described(const std::optional<Reply>& reply) {
-  if (!reply) return "waits";
-  if (const auto& to = reply->redirect) {
-    return (to->asking ? "ask " : "to ") + to->host + ':' + std::to_string(to->port) + to->target;
-  }
-  if (!reply->answer) return "unknown";
-  if (!reply->mismatch.says.empty()) return "mismatch";
-  if (reply->answer->result == ResultKind::value) return '=' + reply->answer->value;
-  if (reply->answer->result == ResultKind::not_found) return "absent";
-  return reply->answer->result == ResultKind::ok ? "ok" : "refused";
+Statuses statuses(std::string_view text, std::string_view defaults = {}) {
+  return Statuses::parse(text, Protocol::http, defaults).value();
 }
 
 struct Asked {
@@ -52,40 +32,33 @@ struct Asked {
   Intent intent = Intent::read;
   FormOptions options{};
   Route route{.host = "n", .port = 80};
+  std::string output{};
 
   [[nodiscard]] std::optional<Reply> reply(std::string_view bytes, StreamState end,
                                            std::size_t piece) const {
-    const auto parsed = request_forms_test::form(form, options);
-    const Exchange exchange = parsed->begin(intent, asking("k"), route);
-    for (std::size_t at = 0; at < bytes.size(); at += piece) {
-      if (auto out = exchange.receive(bytes.substr(at, piece), StreamState::open)) return out;
-    }
-    return end == StreamState::open ? std::nullopt : exchange.receive({}, end);
+    const auto parsed = parsed_form({.request = form, .output = output, .before = {}}, options);
+    return reply_to_bytes({plain_invocation(*parsed, intent, "k")}, route, bytes, end, piece);
   }
   // The outcome, which must not depend on how the bytes are split.
   std::string operator()(std::string_view bytes, StreamState end = StreamState::open) const {
-    const std::string whole = described(reply(bytes, end, bytes.size()));
+    const std::string whole = outcome_of(reply(bytes, end, bytes.size()));
     for (const std::size_t piece : {1U, 2U, 3U, 7U}) {
-      CHECK_MESSAGE(described(reply(bytes, end, piece)) == whole, bytes);
+      CHECK_MESSAGE(outcome_of(reply(bytes, end, piece)) == whole, bytes);
     }
     return whole;
   }
 };
 
-std::string response(int status, const std::string& body = {}, const std::string& headers = {}) {
-  return "HTTP/1.1 " + std::to_string(status) + " X\r\n" + headers +
-         "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
-}
-
 std::string moved(int status, const std::string& location) {
-  return response(status, "", "Location: " + location + "\r\n");
+  return http_reply(status, "", "Location: " + location + "\r\n");
 }
 
 TEST_CASE("a form becomes a request of HTTP") {
   CHECK(sent("GET :8080/kv/{key}?v={value}") ==
-        "GET /kv/key%201?v=client-1%2F17 HTTP/1.1\r\nHost: n:8080\r\nConnection: close\r\n\r\n");
+        "GET /kv/key%201?v=client-1%2F17 HTTP/1.1\r\nHost: n:8080\r\nConnection: "
+        "close\r\nAccept-Encoding: identity\r\n\r\n");
   CHECK(sent("POST :80/set {\"k\":\"{key}\"}") ==
-        "POST /set HTTP/1.1\r\nHost: n:80\r\nConnection: close\r\n"
+        "POST /set HTTP/1.1\r\nHost: n:80\r\nConnection: close\r\nAccept-Encoding: identity\r\n"
         "Content-Type: application/json\r\nContent-Length: 13\r\n\r\n{\"k\":\"key 1\"}");
 }
 
@@ -105,8 +78,9 @@ TEST_CASE("a body gets a fitting Content-Type, and placeholders are escaped for 
       {"<k>{key}</k>", "application/xml", "<k>a&#34;&#38;&#60; {value}</k>"}};
   for (const Case& each : cases) {
     CHECK(sent("PUT :80/ " + each.body, "a\"&< {value}") ==
-          "PUT / HTTP/1.1\r\nHost: n:80\r\nConnection: close\r\nContent-Type: " + each.type +
-              "\r\nContent-Length: " + std::to_string(each.filled.size()) + "\r\n\r\n" +
+          "PUT / HTTP/1.1\r\nHost: n:80\r\nConnection: close\r\nAccept-Encoding: "
+          "identity\r\nContent-Type: " +
+              each.type + "\r\nContent-Length: " + std::to_string(each.filled.size()) + "\r\n\r\n" +
               each.filled);
   }
 }
@@ -115,9 +89,11 @@ TEST_CASE("headers are sent, and a key cannot break out of one") {
   const FormOptions options{
       .headers = *parse_headers("host: h\nX-Key:  {key} \ncontent-type: a/b+json; c=d")};
   CHECK(sent("PUT :80/ {value}", "a\r\nb: c", options) ==
-        "PUT / HTTP/1.1\r\nConnection: close\r\nhost: h\r\nX-Key: a%0D%0Ab:%20c\r\n"
-        "Content-Type: a/b+json; c=d\r\nContent-Length: 13\r\n\r\n\"client-1/17\"");
-  CHECK(form("GET :80/", options)->lacks(OperationKind::read).empty());
+        "PUT / HTTP/1.1\r\nConnection: close\r\nAccept-Encoding: identity\r\nhost: h\r\nX-Key: "
+        "a%0D%0Ab:%20c\r\n"
+        "content-type: a/b+json; c=d\r\nContent-Length: 13\r\n\r\n\"client-1/17\"");
+  CHECK(parsed_form(spec_of_request("GET :80/"), options)->placeholders() ==
+        std::vector<std::string>{"key"});
   for (const char* const text : {"A", ": b", "A b: c", "A: b\rC: d", "Content-Length: 1"}) {
     CHECK_MESSAGE(!parse_headers(text), text);
   }
@@ -133,9 +109,9 @@ TEST_CASE("what is no form is refused with an example") {
   for (const std::string_view text : {"", "GET", "GET 8080/x", "GET :0/x", "get :80/x", "GET :80x",
                                       "redis :6379", "redis GET {key}", "GET :99999/x", "GET /"}) {
     CAPTURE(text);
-    const auto parsed = RequestForm::parse(text, {});
+    const auto parsed = RequestForm::parse("read", spec_of_request(std::string(text)), {});
     REQUIRE_FALSE(parsed.has_value());
-    CHECK(parsed.error().find("`GET :8080/kv/{key}`") != std::string::npos);
+    CHECK(parsed.error().find("`redis :6379 GET {key}`") != std::string::npos);
   }
 }
 
@@ -143,7 +119,7 @@ TEST_CASE("HTTP responses are framed as RFC 9112 specifies") {
   const Asked get{kGet};
   const std::string ok = "HTTP/1.1 200 OK\r\n";
   const std::string chunked = ok + "Transfer-Encoding:Chunked\r\n\r\n";
-  CHECK(get(response(200, "hello\n")) == "=hello");
+  CHECK(get(http_reply(200, "hello\n")) == "=hello");
   CHECK(get(chunked + "3;a=b\r\nhel\r\n2\r\nlo\r\n0\r\nContent-Encoding: x\r\n\r\n") == "=hello");
   CHECK(get(chunked + "0\r\n\r\n") == "=");
   CHECK(get("HTTP/1.0 200 OK\r\n\r\nhello") == "waits");
@@ -151,8 +127,8 @@ TEST_CASE("HTTP responses are framed as RFC 9112 specifies") {
   CHECK(get("HTTP/1.1 200\r\nContent-Length: 1\r\n\r\nx") == "=x");
   CHECK(get(ok + "X-Content-Length: 1\r\nContent-Length:\t2\r\n\r\nxy") == "=xy");
   CHECK(get("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" +
-            response(200, "x")) == "=x");
-  CHECK(get(response(200, "x", "Content-Encoding: gzip\r\n")) == "refused");
+            http_reply(200, "x")) == "=x");
+  CHECK(get(http_reply(200, "x", "Content-Encoding: gzip\r\n")) == "refused");
   // These have no body, so the client does not wait for the server to close.
   CHECK(Asked{kPut, Intent::write}("HTTP/1.1 204 No Content\r\n\r\n") == "ok");
   CHECK(Asked{"HEAD :80/", Intent::probe}(ok + "Content-Length: 9\r\n\r\n") == "ok");
@@ -172,8 +148,8 @@ TEST_CASE("a truncated or malformed HTTP response is neither a value nor an ackn
   const std::string ok = "HTTP/1.1 200 OK\r\n";
   const std::string chunked = ok + "Transfer-Encoding: chunked\r\n\r\n";
   for (const std::string& whole :
-       {response(200, "hello"), chunked + "2\r\nhe\r\n3\r\nllo\r\n0\r\n\r\n", chunked + "0\r\n\r\n",
-        "HTTP/1.1 100 Continue\r\n\r\n" + response(200)}) {
+       {http_reply(200, "hello"), chunked + "2\r\nhe\r\n3\r\nllo\r\n0\r\n\r\n",
+        chunked + "0\r\n\r\n", "HTTP/1.1 100 Continue\r\n\r\n" + http_reply(200)}) {
     for (std::size_t size = 0; size < whole.size(); ++size) {
       const std::string part = whole.substr(0, size);
       CAPTURE(part);
@@ -185,8 +161,8 @@ TEST_CASE("a truncated or malformed HTTP response is neither a value nor an ackn
   CHECK(get(ok + "\r\nhel", StreamState::reset) == "refused");
   for (const std::string& wrong :
        {chunked + "2\r\nhe\r\nzz\r\n", chunked + "2\r\nhello\r\n0\r\n\r\n",
-        ok + "Content-Length: x\r\n\r\n", response(200, "xy", "Content-Length: 1\r\n"),
-        std::string("ICY/1.1 200 OK\r\n\r\n"), response(101), response(999)}) {
+        ok + "Content-Length: x\r\n\r\n", http_reply(200, "xy", "Content-Length: 1\r\n"),
+        std::string("ICY/1.1 200 OK\r\n\r\n"), http_reply(101), http_reply(999)}) {
     CAPTURE(wrong);
     CHECK(get(wrong, StreamState::closed) == "refused");
     CHECK(put(wrong, StreamState::closed) == "unknown");
@@ -195,33 +171,33 @@ TEST_CASE("a truncated or malformed HTTP response is neither a value nor an ackn
 
 TEST_CASE("by default a write has definitely failed only if its status guarantees it") {
   const Asked put{kPut, Intent::write};
-  for (const int status : {200, 201, 204}) CHECK(put(response(status)) == "ok");
+  for (const int status : {200, 201, 204}) CHECK(put(http_reply(status)) == "ok");
   for (const int status : {400, 401, 403, 404, 405, 412, 413, 501, 505}) {
-    CHECK_MESSAGE(put(response(status)) == "refused", status);
+    CHECK_MESSAGE(put(http_reply(status)) == "refused", status);
   }
   for (const int status : {304, 406, 408, 409, 429, 499, 500, 502, 503, 504}) {
-    CHECK_MESSAGE(put(response(status)) == "unknown", status);
+    CHECK_MESSAGE(put(http_reply(status)) == "unknown", status);
   }
   const Asked get{kGet};
-  for (const int status : {204, 404}) CHECK(get(response(status)) == "absent");
-  for (const int status : {202, 400, 503}) CHECK(get(response(status, "x")) == "refused");
+  for (const int status : {204, 404}) CHECK(get(http_reply(status)) == "absent");
+  for (const int status : {202, 400, 503}) CHECK(get(http_reply(status, "x")) == "refused");
 }
 
 TEST_CASE("a scenario can say what statuses mean") {
-  const FormOptions options{.acknowledged = *parse_statuses("200..201, 303", {}),
-                            .not_found = *parse_statuses("200 410", {}),
-                            .failed = *parse_statuses("default,201\n5xx", kFailedStatuses)};
+  const FormOptions options{.acknowledged = statuses("200..201, 303"),
+                            .not_found = statuses("200 410"),
+                            .failed = statuses("default,201\n5xx", kFailedStatuses)};
   const Asked put{kPut, Intent::write, options};
   CHECK(put(moved(303, "/a")) == "ok");
-  CHECK(put(response(202)) == "unknown");
-  for (const int status : {201, 400, 500, 599}) CHECK(put(response(status)) == "refused");
+  CHECK(put(http_reply(202)) == "unknown");
+  for (const int status : {201, 400, 500, 599}) CHECK(put(http_reply(status)) == "refused");
   const Asked get{kGet, Intent::read, options};
-  CHECK(get(response(410)) == "absent");
-  CHECK(get(response(404)) == "refused");
-  CHECK(get(response(200)) == "absent");
-  CHECK(get(response(200, "x")) == "=x");
+  CHECK(get(http_reply(410)) == "absent");
+  CHECK(get(http_reply(404)) == "refused");
+  CHECK(get(http_reply(200)) == "absent");
+  CHECK(get(http_reply(200, "x")) == "=x");
   for (const char* const text : {"4", "100", "600", "6xx", "404x", "405..404", "400..", "-404"}) {
-    CHECK_MESSAGE(!parse_statuses(text, {}), text);
+    CHECK_MESSAGE(!Statuses::parse(text, Protocol::http), text);
   }
 }
 
@@ -255,27 +231,27 @@ TEST_CASE("a write is repeated only after a redirect that says it was not made")
   CHECK(put(moved(303, "/x")) == "unknown");
   CHECK(post(moved(302, "/x")) == "unknown");
   CHECK(Asked{kGet}(moved(303, "/x")) == "to n:80/x");
-  post.options.failed.set(302);
+  post.options.failed.numbers.set(302);
   CHECK(post(moved(302, "/x")) == "to n:80/x");
 }
 
 TEST_CASE("the value in a JSON answer is found by its place") {
-  Asked get{kGet, Intent::read, {.value_at = "/kvs/0/value"}};
-  CHECK(get(response(200, R"({"kvs":[{"value":"x"}]})")) == "=x");
-  CHECK(get(response(200, R"({"kvs":[{"value":null}]})")) == "absent");
-  for (const char* const body : {R"({"kvs":[]})", R"({"kvs":[{"value":{}}]})", "no json"}) {
-    CHECK(get(response(200, body)) == "mismatch");
+  Asked get{.form = kGet, .output = "/kvs/0/value"};
+  CHECK(get(http_reply(200, R"({"kvs":[{"value":"x"}]})")) == "=x");
+  CHECK(get(http_reply(200, R"({"kvs":[{"value":null}]})")) == "absent");
+  for (const char* const body : {R"({"kvs":[]})", R"({"kvs":[{"value":{}}]})"}) {
+    CHECK(get(http_reply(200, body)) == "mismatch");
   }
   const auto mismatch = [&get](const std::string& body) {
-    return get.reply(response(200, body), StreamState::open, 1'000'000)->mismatch;
+    return get.reply(http_reply(200, body), StreamState::open, 1'000'000)->mismatch;
   };
   CHECK(mismatch(R"({"a/b":["x","client-1/17"]})").says.ends_with("The value is at `/a~1b/1`"));
-  CHECK(mismatch("client-1/17").says.ends_with("drop `value`"));
+  CHECK_THROWS_WITH(mismatch("client-1/17"), doctest::Contains("drop `output`"));
   CHECK(mismatch(std::string(900, '[') + std::string(900, ']')).says.size() < 300);
   CHECK_THROWS_WITH(mismatch(std::string(100'000, '[') + std::string(100'000, ']')),
                     doctest::Contains("nested more than"));
-  get.options.not_found.set(200);
-  CHECK(get(response(200, R"({"kvs":[]})")) == "absent");
+  get.options.not_found.numbers.set(200);
+  CHECK(get(http_reply(200, R"({"kvs":[]})")) == "absent");
 }
 
 TEST_CASE("answers of Redis") {
@@ -345,8 +321,7 @@ TEST_CASE("MOVED and ASK name the next node, and ASKING precedes the command the
   CHECK(set("-ASK 3999 fd00::2:6380\r\n") == "ask fd00::2:6380");
   CHECK(set("-MOVED 3999 10.0.0.2:0\r\n") == "refused");
   set.route.asking = true;
-  CHECK(form(kRedisGet, {})->begin(Intent::read, asking("k"), set.route).request ==
-        "*1\r\n$6\r\nASKING\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n");
+  CHECK(sent(kRedisGet, "k", {}, true) == "*1\r\n$6\r\nASKING\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n");
   CHECK(set("+OK\r\n") == "waits");
   CHECK(set("+OK\r\n+OK\r\n") == "ok");
   CHECK(set("+OK\r\n-MOVED 1 a:1\r\n") == "to a:1");

@@ -1,12 +1,11 @@
-#include "sim/hosting/real/clients/dollars.hpp"
+#include "sim/hosting/real/requests/dollars.hpp"
 
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "model/text/strings.hpp"
-#include "sim/hosting/real/clients/templates.hpp"
 #include "sim/hosting/real/machine_settings.hpp"
+#include "sim/hosting/real/requests/templates.hpp"
 
 namespace rejoin::sim::real {
 
@@ -19,16 +18,21 @@ struct Field {
 };
 
 std::vector<Field> fields_of(const SystemOptions& options) {
-  std::vector<Field> out = {{"write", text_param(options, "write")},
-                            {"read", text_param(options, "read")},
-                            {"remove", text_param(options, "remove")},
-                            {"direct-read", text_param(options, "direct_read")},
-                            {"headers", text_param(options, "headers")},
-                            {"owners", options.sharding.owners.request},
-                            {"repaired", options.sharding.repaired.request},
-                            {"leave", options.sharding.leave.request}};
-  for (const std::string& line : split_at(text_param(options, "functions"), "\n"))
-    out.push_back({"functions." + line.substr(0, line.find_first_of(".:")), line});
+  std::vector<Field> out = {{"headers", text_param(options, "headers")}};
+  const auto add = [&out](const std::string& name, const RequestSpec& spec) {
+    out.push_back({name, spec.request + spec.command});
+    for (const auto& [header, value] : spec.headers) out.push_back({name, value});
+    for (const RequestSpec& each : spec.before)
+      out.push_back({name + ".before", each.request + each.command});
+  };
+  add("write", options.requests.write);
+  add("read", options.requests.read);
+  add("remove", options.requests.remove);
+  add("direct-read", options.requests.direct_read);
+  add("owners", options.sharding.owners);
+  add("repaired", {.request = options.sharding.repaired.request.request, .before = {}});
+  add("leave", {.request = options.sharding.leave.request, .before = {}});
+  for (const auto& [name, spec] : options.requests.functions) add("functions." + name, spec);
   return out;
 }
 
@@ -51,11 +55,12 @@ tl::expected<std::string, std::string> check_dollars(const SystemOptions& option
   bool has_plain_key = !text_param(options, "client").empty() || !options.deployment.driver.empty();
   for (const dollars::Field& field : dollars::fields_of(options)) {
     const std::string_view text = field.text;
-    std::size_t end = 0;
-    for (const std::string& name : placeholders_in(text)) {
-      const std::string placeholder = '{' + name + '}';
-      const std::size_t at = text.find(placeholder, end);
-      end = at + placeholder.size();
+    for (std::size_t at = 0; (at = text.find('{', at)) != std::string_view::npos; ++at) {
+      const PlaceholderUse use = placeholder_at(text.substr(at));
+      const std::string_view name = use.name;
+      if (name.empty()) continue;
+      const std::string placeholder(text.substr(at, use.size));
+      const std::size_t end = at + use.size;
       if (!dollars::follows_dollar(text.substr(0, at), text.substr(end))) {
         has_plain_key = has_plain_key || name == "key" || name == "ops";
       } else if (name != "key") {

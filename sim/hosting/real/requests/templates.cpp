@@ -1,4 +1,4 @@
-#include "sim/hosting/real/clients/templates.hpp"
+#include "sim/hosting/real/requests/templates.hpp"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -6,6 +6,7 @@
 #include "model/text/strings.hpp"
 #include "sim/history/json.hpp"
 #include "sim/hosting/json_text.hpp"
+#include "sim/wire/encodings.hpp"
 
 namespace rejoin::sim::real {
 
@@ -41,6 +42,8 @@ std::string escaped_for(Syntax syntax, std::string_view text, bool in_string) {
     }
     case Syntax::xml:
       return xml_escaped(text);
+    case Syntax::pointer:
+      return (nlohmann::json::json_pointer() / std::string(text)).to_string().substr(1);
   }
   return std::string(text);
 }
@@ -49,6 +52,14 @@ std::string escaped_for(Syntax syntax, const history::Datum& value, bool in_stri
   if (value.is_text()) return escaped_for(syntax, value.as_text(), in_string);
   const std::string json = history::to_json(value);
   return syntax == Syntax::json && !in_string ? json : escaped_for(syntax, json, in_string);
+}
+
+history::Datum encoded(const history::Datum& value, ValueEncoding encoding) {
+  if (encoding == ValueEncoding::automatic || encoding == ValueEncoding::plain) return value;
+  if (encoding == ValueEncoding::json) return history::Datum::text(history::to_json(value));
+  const std::string text = value.is_text() ? std::string(value.as_text()) : history::to_json(value);
+  return history::Datum::text(encoding == ValueEncoding::hex ? wire::to_hex(text)
+                                                             : wire::to_base64(text));
 }
 
 // `name=...&name=...`
@@ -70,17 +81,26 @@ Placeholders placeholders_of(const SystemRequest& request) {
           {"value", history::Datum::text(request.value)}};
 }
 
-std::string_view placeholder_at(std::string_view text) {
+PlaceholderUse placeholder_at(std::string_view text) {
   if (!text.starts_with('{')) return {};
   // JSON has braces, too, and quotes behind them.
   const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_", 1);
-  return end != std::string_view::npos && text[end] == '}' ? text.substr(1, end - 1) : "";
+  if (end == std::string_view::npos) return {};
+  using Ending = std::pair<std::string_view, std::optional<ValueEncoding>>;
+  for (const auto& [ending, encoding] :
+       {Ending("}", std::nullopt), Ending(":base64}", ValueEncoding::base64),
+        Ending(":hex}", ValueEncoding::hex)}) {
+    if (text.substr(end).starts_with(ending))
+      return {text.substr(1, end - 1), encoding, end + ending.size()};
+  }
+  return {};
 }
 
 std::vector<std::string> placeholders_in(std::string_view text) {
   std::vector<std::string> out;
   for (; !text.empty(); text.remove_prefix(1)) {
-    if (const std::string_view name = placeholder_at(text); !name.empty()) out.emplace_back(name);
+    if (const std::string_view name = placeholder_at(text).name; !name.empty())
+      out.emplace_back(name);
   }
   return out;
 }
@@ -90,10 +110,15 @@ std::string fill_template(std::string_view text, Syntax syntax, const Placeholde
   bool in_string = false;  // of JSON
   bool is_escaped = false;
   while (!text.empty()) {
-    const auto known = std::ranges::find(values, placeholder_at(text), &Placeholder::name);
+    const PlaceholderUse use = placeholder_at(text);
+    const auto known =
+        use.name.empty() ? values.end() : std::ranges::find(values, use.name, &Placeholder::name);
     if (known != values.end()) {
-      out += escaped_for(syntax, known->value, in_string);
-      text.remove_prefix(known->name.size() + 2);
+      const history::Datum value = encoded(known->value, use.encoding.value_or(known->encoding));
+      const bool is_verbatim = known->is_token && syntax == Syntax::header &&
+                               value.as_text().find_first_of("\r\n") == std::string_view::npos;
+      out += escaped_for(is_verbatim ? Syntax::raw : syntax, value, in_string);
+      text.remove_prefix(use.size);
       is_escaped = false;
       continue;
     }
@@ -106,8 +131,14 @@ std::string fill_template(std::string_view text, Syntax syntax, const Placeholde
   return out;
 }
 
+std::string fill_word(std::string_view word, const Placeholders& values) {
+  // A hash tag of Redis, as in `{{key}}`, starts like a JSON object and is none.
+  const bool is_json = word.find('"') != word.npos && syntax_of_body(word) == Syntax::json;
+  return fill_template(word, is_json ? Syntax::json : Syntax::raw, values);
+}
+
 Syntax syntax_of_body(std::string_view text) {
-  if (text == "{ops}" || (text.starts_with('{') && placeholder_at(text).empty())) {
+  if (text == "{ops}" || (text.starts_with('{') && placeholder_at(text).name.empty())) {
     return Syntax::json;
   }
   Placeholders blanks;
@@ -120,6 +151,19 @@ Syntax syntax_of_body(std::string_view text) {
   }
   if (text.starts_with('<') && text.ends_with('>')) return Syntax::xml;
   return is_form_body(text) ? Syntax::form : Syntax::raw;
+}
+
+std::optional<std::string> decoded(const std::string& text, ValueEncoding encoding) {
+  if (encoding == ValueEncoding::base64) return wire::from_base64(text);
+  if (encoding == ValueEncoding::hex) return wire::from_hex(text);
+  if (encoding != ValueEncoding::json) return text;
+  const auto json = history::parse_json(text);
+  if (!json) return std::nullopt;
+  return json->is_text() ? std::string(json->as_text()) : text;
+}
+
+bool is_header_name(std::string_view text) {
+  return !text.empty() && percent_encoded(text, "!#$%&'*+^`|") == text;
 }
 
 }  // namespace rejoin::sim::real

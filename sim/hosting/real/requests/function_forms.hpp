@@ -1,12 +1,5 @@
-// The parameter `functions` of the system `program`: a request for each function of a model, or
-// `txn` for whole transactions. Its text has one field on each line:
-//
-//   cas: PUT :8080/kv/{key}?if={old} {new}       short for `cas.request`
-//   cas.false-if: 412
-//   read.output: /node/value
-//   vote.custom: true                            declares a function that only a `mix` defines
-//
-// Not here: connections (caller.hpp), and what replies mean (invocation.hpp).
+// `functions` of the system `program`: a request for each function of a model, or `txn` for whole
+// transactions.
 #pragma once
 
 #include <functional>
@@ -19,18 +12,17 @@
 
 #include "model/system.hpp"
 #include "sim/history/workload.hpp"
-#include "sim/hosting/real/clients/invocation.hpp"
+#include "sim/hosting/real/requests/request_form.hpp"
 
 namespace rejoin::sim::real {
 
 class FunctionForms {
  public:
   // The error is a sentence.
-  [[nodiscard]] static tl::expected<FunctionForms, std::string> parse(std::string_view text,
-                                                                      const FormOptions& options);
+  [[nodiscard]] static tl::expected<FunctionForms, std::string> parse(
+      const std::map<std::string, RequestSpec>& functions, const FormOptions& options);
   // Uses the request of plain operations for a function that has none, unless there is `txn`.
-  void add_fallback(const std::string& function, std::string_view request,
-                    const FormOptions& options);
+  void add_fallback(const std::string& function, std::shared_ptr<const RequestForm> form);
 
   [[nodiscard]] std::vector<const RequestForm*> forms() const;
   // Why they cannot serve the model, as a sentence. Empty: they can. A client program serves the
@@ -38,21 +30,19 @@ class FunctionForms {
   [[nodiscard]] std::string problem(const history::Workload& workload, const Params& params,
                                     bool has_client) const;
 
-  // The requests for a transaction, as RequestForm::invoke takes them. Empty: a template is
+  // The requests for a transaction, as RequestForm::begin takes them. Empty: a template is
   // missing. They point into this object. Throws InputError if a template does not fit.
   [[nodiscard]] std::vector<Invocation> invocations_of(const SystemRequest& request);
-  // Starts them. A successful reply has the outputs as its value.
-  [[nodiscard]] static Exchange begin(const std::vector<Invocation>& invocations,
-                                      const Route& route);
+  // The value of the answer, if those have succeeded with these outputs.
+  [[nodiscard]] static std::string answer_for(const std::vector<Invocation>& invocations,
+                                              const std::vector<history::Datum>& outputs);
 
  private:
   struct Entry {
-    std::unique_ptr<RequestForm> form{};
-    OutputRule rule{};
+    std::shared_ptr<const RequestForm> form{};
+    bool is_fallback = false;  // The `output` of a change is then only its acknowledgement.
 
-    // Returns a clause if the field is wrong.
-    [[nodiscard]] std::string set(const std::string& field, std::string_view text,
-                                  const FormOptions& options);
+    [[nodiscard]] bool has_output() const { return form->rules.output && !is_fallback; }
     // A sentence if the template does not fit such micro-operations.
     [[nodiscard]] std::string misfit(const history::Workload& workload,
                                      const history::MicroOp& example) const;

@@ -10,14 +10,15 @@
 #include <string_view>
 #include <tl/expected.hpp>
 
-#include "sim/hosting/real/clients/request_forms.hpp"
+#include "sim/hosting/real/requests/request_form.hpp"
 
 namespace rejoin::sim::real {
 
 struct HttpResponse {
   unsigned status = 0;
   std::string status_line{};
-  std::string location{};
+  wire::Headers headers{};  // with names in lower case
+  bool keeps_connection = false;
   std::string coding{};  // a content or transfer coding that `body` still has, such as gzip
   std::string body{};
 };

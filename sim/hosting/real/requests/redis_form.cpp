@@ -10,9 +10,7 @@
 
 #include "model/excerpt.hpp"
 #include "model/text/strings.hpp"
-#include "sim/hosting/real/clients/invocation.hpp"
-#include "sim/hosting/real/clients/request_forms.hpp"
-#include "sim/hosting/real/clients/templates.hpp"
+#include "sim/hosting/real/requests/request_form.hpp"
 
 namespace rejoin::sim::real {
 
@@ -123,46 +121,35 @@ std::optional<Route> redirect_in(std::string_view error, const Route& sent) {
 constexpr std::string_view kAsking = "*1\r\n$6\r\nASKING\r\n";
 
 // For a reply that `scan` could not finish. None: more may come.
-std::optional<Reply> unfinished(Intent intent, const Scan& scan, std::size_t received_bytes,
-                                StreamState state) {
-  if (scan.is_malformed() || received_bytes > kReplyBytesMax) {
-    return Reply::inconclusive(intent, "the reply is not in the Redis protocol").rejected();
-  }
+std::optional<Response> unfinished(const Scan& scan, std::size_t received_bytes,
+                                   StreamState state) {
+  if (scan.is_malformed() || received_bytes > kReplyBytesMax)
+    return Response::broken("the reply is not in the Redis protocol", true);
   if (state == StreamState::open) return std::nullopt;
-  return Reply::inconclusive(intent, "the connection ended without a complete reply")
-      .rejected(received_bytes != 0 && state == StreamState::closed);
+  return Response::broken("the connection ended without a complete reply",
+                          received_bytes != 0 && state == StreamState::closed);
 }
 
 class RedisForm final : public RequestForm {
  public:
-  RedisForm(std::uint16_t port, std::vector<std::string> words, const FormOptions& shared)
-      : RequestForm(port, templates_of(words), shared),
+  RedisForm(Basis basis, std::vector<std::string> words)
+      : RequestForm(std::move(basis)),
         words_(std::move(words)),
         command_(ascii_lower(words_.front())) {}
 
-  [[nodiscard]] bool is_http() const override { return false; }
-
-  [[nodiscard]] Exchange begin(Intent intent, const SystemRequest& request,
-                               const Route& route) const override {
-    return {.request = prelude(route) + command(placeholders_of(request)),
-            .receive = [this, intent, route, received = std::string()](std::string_view data,
-                                                                       StreamState state) mutable {
-              received += data;
-              return read(intent, route, received, state);
-            }};
-  }
-
-  [[nodiscard]] Exchange invoke(const std::vector<Invocation>& invocations,
-                                const Route& route) const override {
+  [[nodiscard]] Exchange begin(std::span<const Invocation> invocations,
+                               const Sending& sending) const override {
     std::string bytes;
-    for (const Invocation& each : invocations) bytes += form_of(each).command(each.values);
+    for (const Invocation& each : invocations) bytes += form_of(each).command(each);
     if (invocations.size() > 1) bytes = "*1\r\n$5\r\nMULTI\r\n" + bytes + "*1\r\n$4\r\nEXEC\r\n";
-    return {.request = prelude(route) + bytes,
-            .receive = [invocations, route, received = std::string()](std::string_view data,
-                                                                      StreamState state) mutable {
-              received += data;
-              return read_outputs(invocations, route, received, state);
-            }};
+    return StreamExchange{
+        .request = prelude(sending.route) + bytes,
+        .receive = [this, all = std::vector(invocations.begin(), invocations.end()),
+                    route = sending.route,
+                    received = std::string()](std::string_view data, StreamState state) mutable {
+          received += data;
+          return read(all, route, received, state);
+        }};
   }
 
  private:
@@ -184,62 +171,41 @@ class RedisForm final : public RequestForm {
     return (options().auth.empty() || scan.next()) && (!sent.asking || scan.next());
   }
 
-  [[nodiscard]] std::string command(const Placeholders& values) const {
+  [[nodiscard]] std::string command(const Invocation& invocation) const {
+    const Placeholders values = values_of(invocation);
     std::string out = '*' + std::to_string(words_.size()) + "\r\n";
     for (const std::string& each : words_) {
-      // A hash tag, as in `{{key}}`, starts like a JSON object and is none.
-      const bool is_json = syntax_of_body(each) == Syntax::json && each.find('"') != each.npos;
-      const std::string word = fill_template(each, is_json ? Syntax::json : Syntax::raw, values);
+      const std::string word = fill_word(each, values);
       out += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
     }
     return out;
   }
 
-  static std::string templates_of(const std::vector<std::string>& words) {
-    std::string out;
-    for (const std::string& word : words) out += word + ' ';
-    return out;
-  }
-
-  [[nodiscard]] std::optional<Reply> read(Intent intent, const Route& sent,
-                                          std::string_view received, StreamState state) const {
-    Scan scan(received);
-    std::optional<Item> item = skip_prelude(scan, sent) ? scan.next() : std::nullopt;
-    // MGET, HMGET and LRANGE wrap the value of one key in an array.
-    if (item && intent == Intent::read && item->type == '*' && item->number == 1) {
-      item = scan.next();
-    }
-    if (item) return interpret(intent, *item, sent);
-    return unfinished(intent, scan, received.size(), state);
-  }
-
-  static std::optional<Reply> read_outputs(const std::vector<Invocation>& invocations,
-                                           const Route& sent, std::string_view received,
-                                           StreamState state) {
-    const bool only_reads = std::ranges::all_of(
-        invocations, [](const Invocation& each) { return each.intent == Intent::read; });
-    const Intent intent = only_reads ? Intent::read : Intent::write;
+  [[nodiscard]] std::optional<Response> read(const std::vector<Invocation>& invocations,
+                                             const Route& sent, std::string_view received,
+                                             StreamState state) const {
     const std::size_t count = invocations.size() == 1 ? 1 : invocations.size() + 2;
     Scan scan(received);
-    if (!form_of(invocations.front()).skip_prelude(scan, sent))
-      return unfinished(intent, scan, received.size(), state);
+    if (!skip_prelude(scan, sent)) return unfinished(scan, received.size(), state);
     std::vector<Whole> replies;
     while (replies.size() < count) {
       auto next = scan.next_whole();
-      if (!next) return unfinished(intent, scan, received.size(), state);
+      if (!next) return unfinished(scan, received.size(), state);
       replies.push_back(*std::move(next));
     }
-    if (count > 1) return outputs_of_exec(invocations, intent, replies, sent);
-    return form_of(invocations.front()).output_in(invocations.front(), replies.front(), sent);
+    Response out = count > 1 ? response_of_exec(invocations, replies, sent)
+                             : response_for(invocations.front(), replies.front(), sent);
+    out.keeps_connection = uses_tls() && out.is_complete;
+    return out;
   }
 
   // `replies`: to MULTI, to each command, and to EXEC.
-  static Reply outputs_of_exec(const std::vector<Invocation>& invocations, Intent intent,
-                               const std::vector<Whole>& replies, const Route& sent) {
+  static Response response_of_exec(const std::vector<Invocation>& invocations,
+                                   const std::vector<Whole>& replies, const Route& sent) {
     const Item& multi = replies.front().item;
     const Whole& exec = replies.back();
     // Then the commands were not queued, and each may have run alone.
-    if (multi.type != '+') return Reply::inconclusive(intent, shown(multi) + " to MULTI");
+    if (multi.type != '+') return Response::broken(shown(multi) + " to MULTI", false);
     // Redis discards a transaction if it rejects a command while queuing, or rejects EXEC itself
     // (execCommand in multi.c, processCommand in server.c).
     const bool is_discarded = exec.item.type == '-' && (exec.item.text.starts_with("EXECABORT") ||
@@ -247,57 +213,68 @@ class RedisForm final : public RequestForm {
     if (is_discarded || (exec.item.type == '*' && exec.item.is_nil())) {
       const auto first = std::ranges::find_if(replies, &Whole::has_error);
       const Item& cause = first == replies.end() ? exec.item : first->item;
-      if (auto next = redirect_in(cause.text, sent)) return {.redirect = next, .why = shown(cause)};
-      return Reply::of(ResultKind::unavailable, "the transaction was discarded: " + shown(cause));
+      if (auto next = redirect_in(cause.text, sent)) return {.why = shown(cause), .redirect = next};
+      return Response::unsent("the transaction was discarded: " + shown(cause));
     }
-    if (exec.elements.size() != invocations.size()) {
-      return Reply::inconclusive(intent, shown(exec.item) + " to EXEC").rejected();
+    if (exec.elements.size() != invocations.size())
+      return Response::broken(shown(exec.item) + " to EXEC", true);
+    Response out{.is_complete = true};
+    for (std::size_t i = 0; i < invocations.size(); ++i)
+      out.parts.push_back(
+          form_of(invocations[i]).response_for(invocations[i], exec.elements[i], sent));
+    return out;
+  }
+
+  [[nodiscard]] Response response_for(const Invocation& invocation, const Whole& whole,
+                                      const Route& sent) const {
+    // MGET, HMGET and LRANGE wrap the value of one key in an array.
+    const bool is_wrapped = invocation.wanted == Invocation::Wanted::value &&
+                            whole.elements.size() == 1 && !has_index_as_output();
+    const Whole& reply = is_wrapped ? whole.elements.front() : whole;
+    const Item& item = reply.item;
+    Response out{.meaning = Meaning::success,
+                 .why = "the reply " + shown(item) + " to " + excerpt(words_.front()),
+                 .is_complete = true,
+                 .content = reply.datum()};
+    if (item.type == '-') {
+      out.is_error = true;
+      out.why = shown(item);
+      out.code = item.text.substr(0, item.text.find(' '));
+      out.redirect = redirect_in(item.text, sent);
+      out.meaning = meaning_of_code(out.code, invocation.intent,
+                                    had_no_effect(item.text) ? Meaning::refused : Meaning::unknown);
+      return out;
     }
-    Reply out = Reply::of(ResultKind::ok);
-    for (std::size_t i = 0; i < invocations.size(); ++i) {
-      const Reply each = form_of(invocations[i]).output_in(invocations[i], exec.elements[i], sent);
-      // Redis does not roll back the other commands.
-      if (each.outputs.empty()) return Reply::inconclusive(intent, "within EXEC, " + each.why);
-      out.outputs.push_back(each.outputs.front());
+    if (reply.has_error() && invocation.intent != Intent::probe)
+      return Response::broken("an element is an error", false);
+    const auto reject = [&out](const char* why) {
+      out.meaning = Meaning::unknown;
+      out.why += why;
+      out.is_rejected = true;
+    };
+    if (invocation.wanted == Invocation::Wanted::value) {
+      if (item.is_nil() || (item.type == '*' && item.number == 0)) {
+        out.meaning = Meaning::missing;
+      } else if (item.type == ':' || (item.type == '*' && !rules.output)) {
+        reject(" is not a single value");
+      }
+    } else if (has_effect(invocation.intent) && invocation.wanted == Invocation::Wanted::nothing &&
+               !rules.output) {
+      // The reply of these is a sum, or a count that is 0 if the set already was as requested.
+      const bool is_counted = invocation.is_function && item.type == ':' &&
+                              is_any_of(command_, {"incrby", "decrby", "hincrby", "sadd", "srem"});
+      const std::optional<bool> written = is_counted ? true : was_written(item);
+      if (!written) reject(" is not known to be an acknowledgement");
+      if (written == false) {
+        out.meaning = Meaning::refused;
+        out.why += " means not written";
+      }
     }
     return out;
   }
 
-  [[nodiscard]] Reply output_in(const Invocation& invocation, const Whole& reply,
-                                const Route& sent) const {
-    if (reply.item.type == '-') return interpret(invocation.intent, reply.item, sent);
-    if (reply.has_error()) return Reply::inconclusive(invocation.intent, "an element is an error");
-    if (auto out = invocation.reply_for_content(reply.datum())) return *std::move(out);
-    // The reply of these is a sum, or a count that is 0 if the set already was as requested.
-    const bool is_counted = reply.item.type == ':' &&
-                            is_any_of(command_, {"incrby", "decrby", "hincrby", "sadd", "srem"});
-    if (is_counted || was_written(reply.item) == true) return reply_with_output({});
-    return interpret(invocation.intent, reply.item, sent);
-  }
-
-  [[nodiscard]] Reply interpret(Intent intent, const Item& item, const Route& sent) const {
-    if (item.type == '-') {
-      if (std::ranges::count(options().not_owner_errors,
-                             item.text.substr(0, item.text.find(' '))) != 0)
-        return Reply::not_owner(shown(item));
-      if (auto next = redirect_in(item.text, sent)) return {.redirect = next, .why = shown(item)};
-      return had_no_effect(item.text) ? Reply::of(ResultKind::unavailable, shown(item))
-                                      : Reply::inconclusive(intent, shown(item));
-    }
-    if (intent == Intent::probe) return Reply::of(ResultKind::ok);
-    if (intent == Intent::read) {
-      if (item.is_nil() || (item.type == '*' && item.number == 0)) {
-        return Reply::of(ResultKind::not_found);
-      }
-      if (item.type == '$' || item.type == '+') return value_in(item.text);
-      return Reply::inconclusive(intent, "the reply " + shown(item) + " is not a single value")
-          .rejected();
-    }
-    const std::optional<bool> written = was_written(item);
-    if (written == true) return Reply::of(ResultKind::ok);
-    const std::string why = "the reply " + shown(item) + " to " + excerpt(words_.front());
-    if (written == false) return Reply::of(ResultKind::unavailable, why + " means not written");
-    return Reply::inconclusive(intent, why + " is not known to be an acknowledgement").rejected();
+  [[nodiscard]] bool has_index_as_output() const {
+    return rules.output_field == "output" && rules.output && rules.output->name.starts_with("/0");
   }
 
   // Even a script has not started if it gets one of these.
@@ -363,9 +340,23 @@ class RedisForm final : public RequestForm {
 }  // namespace
 }  // namespace redis_form
 
-std::unique_ptr<RequestForm> make_redis_form(std::uint16_t port, std::vector<std::string> words,
-                                             const FormOptions& options) {
-  return std::make_unique<redis_form::RedisForm>(port, std::move(words), options);
+ParsedForm parse_redis_form(RequestForm::Basis basis, std::string_view rest) {
+  std::vector<std::string> words;
+  for (rest = trimmed(rest, " \t\r\n"); !rest.empty(); rest = trimmed(rest, " \t\r\n")) {
+    if (!rest.starts_with('\'')) {
+      words.push_back(take_word(rest));
+      continue;
+    }
+    const std::size_t end = rest.find('\'', 1);
+    if (end == rest.npos ||
+        (end + 1 < rest.size() && rest[end + 1] != ' ' && rest[end + 1] != '\n'))
+      return tl::unexpected(std::string("has a word in single quotes that does not end with one"));
+    words.emplace_back(rest.substr(1, end - 1));
+    rest.remove_prefix(end + 1);
+  }
+  if (words.empty())
+    return tl::unexpected(std::string("names no command, as `redis :6379 GET {key}` does"));
+  return std::make_unique<redis_form::RedisForm>(std::move(basis), std::move(words));
 }
 
 }  // namespace rejoin::sim::real

@@ -1,4 +1,4 @@
-#include "sim/hosting/real/clients/function_forms.hpp"
+#include "sim/hosting/real/requests/function_forms.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -8,7 +8,7 @@
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
 #include "sim/history/json.hpp"
-#include "sim/hosting/real/clients/model_sample.hpp"
+#include "sim/hosting/real/requests/model_sample.hpp"
 #include "sim/hosting/transactions.hpp"
 
 namespace rejoin::sim::real {
@@ -19,12 +19,6 @@ namespace {
 using history::Datum;
 using history::MicroOp;
 using hosting::kTransactionOp;
-using Meaning = ReplyCondition::Meaning;
-
-constexpr std::pair<std::string_view, Meaning> kConditionFields[] = {
-    {"null_if", Meaning::null_output},
-    {"false_if", Meaning::false_output},
-    {"refused_if", Meaning::refused}};
 
 // A sentence. Empty: some model has that function.
 std::string unknown_function(const std::string& name) {
@@ -54,7 +48,7 @@ Placeholders placeholders_of(const MicroOp& micro_op, bool changes) {
     out.insert(out.end(), {{"old", items[0]}, {"new", items[1]}});
   for (std::size_t i = 0; micro_op.input.is_map() && i < items.size(); i += 2) {
     std::string name = history::to_plain(items[i]);
-    if (name.empty() || placeholder_at('{' + name + '}') != name) continue;
+    if (name.empty() || placeholder_at('{' + name + '}').name != name) continue;
     if (name == "value") {
       out[1] = {std::move(name), items[i + 1]};
     } else {
@@ -70,12 +64,12 @@ Placeholders placeholders_of(const std::string& model, const Datum& ops) {
 
 // A clause. Empty: the template has no other placeholders than these.
 std::string unknown_placeholder(const RequestForm& form, const Placeholders& known) {
-  for (const std::string& name : form.placeholders()) {
-    if (std::ranges::count(known, name, &Placeholder::name) != 0) continue;
-    return "has {" + name + "}, but its placeholders are " +
-           join(known, ", ", [](const Placeholder& each) { return '{' + each.name + '}'; });
-  }
-  return {};
+  std::vector<std::string> names;
+  for (const Placeholder& each : known) names.push_back(each.name);
+  const std::string name = form.unknown_placeholder(names);
+  if (name.empty()) return {};
+  return "has {" + name + "}, but its placeholders are " +
+         join(names, ", ", [](const std::string& each) { return '{' + each + '}'; });
 }
 
 bool has_placeholder(const RequestForm& form, std::string_view name) {
@@ -111,110 +105,34 @@ bool returns_something(const history::Workload& workload, const MicroOp& micro_o
 }  // namespace
 }  // namespace function_forms
 
-std::string FunctionForms::Entry::set(const std::string& field, std::string_view text,
-                                      const FormOptions& options) {
-  if (same_name(field, "request")) {
-    if (form) return "has two requests";
-    auto parsed = RequestForm::parse(text, options);
-    if (!parsed) return "is wrong: " + parsed.error();
-    form = *std::move(parsed);
-    return {};
-  }
-  if (same_name(field, "output")) {
-    if (rule.pointer) return "has two outputs";
-    rule.pointer = parse_reply_part(text);
-    if (rule.pointer) return {};
-    return "has the output " + excerpt(text, "`") +
-           "; expected `reply` or a JSON pointer such as /node/value";
-  }
-  for (const auto& [name, meaning] : function_forms::kConditionFields) {
-    if (!same_name(field, name)) continue;
-    auto condition = ReplyCondition::parse(meaning, text);
-    if (!condition) {
-      return "has the condition " + excerpt(text, "`") +
-             "; expected HTTP statuses such as 412, `reply = 0` or `/succeeded = false`";
-    }
-    for (const ReplyCondition& other : rule.conditions) {
-      const bool overlaps =
-          other.statuses.any() || condition->statuses.any()
-              ? (other.statuses & condition->statuses).any()
-              : other.pointer == condition->pointer && other.value == condition->value;
-      if (overlaps && other.meaning != meaning)
-        return "gives two meanings to the reply " + excerpt(text, "`");
-    }
-    rule.conditions.push_back(*std::move(condition));
-    return {};
-  }
-  return "has the unknown field " + excerpt(field, "`") +
-         "; expected request, output, null-if, false-if or refused-if";
-}
-
-tl::expected<FunctionForms, std::string> FunctionForms::parse(std::string_view text,
-                                                              const FormOptions& options) {
+tl::expected<FunctionForms, std::string> FunctionForms::parse(
+    const std::map<std::string, RequestSpec>& functions, const FormOptions& options) {
   using namespace function_forms;
-  const auto wrong = [](const std::string& function, const std::string& clause) {
-    return tl::unexpected("`functions." + function + "` " + clause);
-  };
-  FormOptions own = options;
-  own.value_at.clear();
-  own.has_quotes = true;
   FunctionForms out;
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    const std::string name(line.substr(0, line.find(": ")));
-    if (name.size() == line.size() || name.find(' ') != std::string::npos) {
-      return tl::unexpected("`functions` has " + excerpt(line, "`") +
-                            "; expected a map such as { add: \"redis :6379 SADD s {value}\" }");
-    }
-    const std::string function = name.substr(0, name.find('.'));
-    if (line == function + ".custom: true") {
-      out.entries_.try_emplace(normal_name(function));
-      continue;
-    }
-    if (std::string unknown = unknown_function(function);
-        !unknown.empty() && out.find(function) == nullptr) {
+  for (const auto& [function, spec] : functions) {
+    if (std::string unknown = unknown_function(function); !unknown.empty() && !spec.is_custom)
       return tl::unexpected(std::move(unknown));
+    const std::string name = "functions." + function;
+    auto form = RequestForm::parse(name, spec, options);
+    if (!form) return tl::unexpected(form.error());
+    std::string clause;
+    if (function == kTransactionOp) {
+      clause = !spec.null_if.empty() || !spec.false_if.empty()
+                   ? "cannot have `null-if` or `false-if`: its output is an array"
+               : has_placeholder(**form, "ops")
+                   ? unknown_placeholder(**form, placeholders_of("", Datum()))
+                   : "has no {ops}";
     }
-    const std::string clause = out.entries_[normal_name(function)].set(
-        function == name ? "request" : name.substr(function.size() + 1),
-        trimmed(line.substr(name.size() + 1)), own);
-    if (!clause.empty()) return wrong(function, clause);
-  }
-  for (const auto& [function, entry] : out.entries_) {
-    if (!entry.form) return wrong(function, "has no `request`");
-    for (const ReplyCondition& condition : entry.rule.conditions) {
-      if (condition.statuses.any() && !entry.form->is_http()) {
-        return wrong(function, "has an HTTP status as a condition; for Redis, write `reply = 0`");
-      }
-      if (function == kTransactionOp && condition.meaning != Meaning::refused) {
-        return wrong(function, "cannot have `null-if` or `false-if`: its output is an array");
-      }
-    }
-    if (function != kTransactionOp) continue;
-    const std::string clause = has_placeholder(*entry.form, "ops")
-                                   ? unknown_placeholder(*entry.form, placeholders_of("", Datum()))
-                                   : "has no {ops}";
-    if (!clause.empty()) return wrong(function, clause);
+    if (!clause.empty()) return tl::unexpected('`' + name + "` " + clause);
+    out.entries_[normal_name(function)].form = *std::move(form);
   }
   return out;
 }
 
-void FunctionForms::add_fallback(const std::string& function, std::string_view request,
-                                 const FormOptions& options) {
-  if (find(function) != nullptr || find(hosting::kTransactionOp) != nullptr) return;
-  FormOptions own = options;
-  own.value_at.clear();
-  auto form = RequestForm::parse(request, own);
-  if (!form) return;
-  Entry& entry = entries_[function];
-  entry.form = *std::move(form);
-  if (function != "read") return;
-  entry.rule.pointer = options.value_at;
-  if (options.not_found[200] && !options.value_at.empty()) {
-    entry.rule.conditions.push_back(
-        {.meaning = ReplyCondition::Meaning::null_output, .pointer = options.value_at});
-  }
+void FunctionForms::add_fallback(const std::string& function,
+                                 std::shared_ptr<const RequestForm> form) {
+  if (find(function) == nullptr && find(hosting::kTransactionOp) == nullptr)
+    entries_[function] = {std::move(form), /*is_fallback=*/true};
 }
 
 std::vector<const RequestForm*> FunctionForms::forms() const {
@@ -233,7 +151,7 @@ bool FunctionForms::can_send(const std::vector<history::MicroOp>& micro_ops, boo
   return std::ranges::all_of(micro_ops, [&](const history::MicroOp& each) {
     const Entry* const entry = find(each.function);
     if (entry == nullptr || !together) return entry != nullptr;
-    return !entry->form->is_http() &&
+    return entry->form->protocol() == Protocol::redis && entry->form->before() == nullptr &&
            entry->form->port() == find(micro_ops.front().function)->form->port();
   });
 }
@@ -262,22 +180,19 @@ std::string FunctionForms::Entry::misfit(const history::Workload& workload,
       return because("has neither {" + part.name + "} nor {value}");
     }
   }
-  const bool has_output = returns_something(workload, example, intent_of(workload, example));
-  for (const ReplyCondition& each : rule.conditions) {
-    const bool is_false = each.meaning == Meaning::false_output;
-    const bool fits =
-        is_false ? function.may_decline : has_output || each.meaning == Meaning::refused;
-    if (fits) continue;
-    return because(std::string("cannot have `") + (is_false ? "false-if" : "null-if") +
+  const Intent intent = intent_of(workload, example);
+  const ReplyRules& rules = form->rules;
+  const bool may_be_null = intent == Intent::remove || returns_something(workload, example, intent);
+  const bool has_false = rules.has(Meaning::declined) && !function.may_decline;
+  if (has_false || (rules.has(Meaning::missing) && !may_be_null)) {
+    return because(std::string("cannot have `") + (has_false ? "false-if" : "null-if") +
                    "`, which would count as success; if that reply means that it had no effect, "
                    "write `refused-if`");
   }
-  const bool detects_mismatch =
-      rule.pointer || std::ranges::any_of(rule.conditions, [](const ReplyCondition& each) {
-        return each.meaning != Meaning::null_output;
-      });
+  const bool has_condition = rules.has(Meaning::declined) || rules.has(Meaning::refused);
+  const bool detects_mismatch = has_output() || has_condition;
   if (function.returns_token &&
-      (!detects_mismatch || (!form->is_http() && rule.conditions.empty()))) {
+      (!detects_mismatch || (form->protocol() == Protocol::redis && rules.conditions.empty()))) {
     return because("needs `false-if`: the reply if it is declined, such as 409 or `reply = null`");
   }
   if (!workload.is_open && is_comparison(example, changes(workload, example)) &&
@@ -327,12 +242,11 @@ std::vector<Invocation> FunctionForms::invocations_of(const SystemRequest& reque
   }
   if (!has_own) {
     // As a write even if it only reads: a 404 does not mean that all of its keys are missing.
-    return {{.function = std::string(kTransactionOp),
-             .form = whole->form.get(),
+    return {{.form = whole->form.get(),
              .values = placeholders_of(model, history::parse_json(request.value).value()),
              .intent = Intent::write,
-             .rule = {.conditions = whole->rule.conditions,
-                      .pointer = whole->rule.pointer.value_or("")},
+             .wanted = Invocation::Wanted::output,
+             .is_function = true,
              .has_texts = texts->second}};
   }
   std::vector<Invocation> out;
@@ -342,39 +256,27 @@ std::vector<Invocation> FunctionForms::invocations_of(const SystemRequest& reque
     if (const std::string misfit = entry.misfit(workload, each); !misfit.empty()) {
       throw InputError(misfit);
     }
-    Invocation next{.function = each.function,
-                    .form = entry.form.get(),
-                    .values = placeholders_of(each, changes(workload, each)),
-                    .intent = function_forms::intent_of(workload, each),
-                    .rule = entry.rule,
-                    .has_texts = texts->second};
-    if (!next.rule.pointer && returns_something(workload, each, next.intent))
-      next.rule.pointer = "";
-    if (!next.rule.pointer && entry.form->is_http() &&
-        workload.find_function(each.function)->may_decline) {
-      next.rule.conditions.push_back(
-          {.meaning = Meaning::false_output, .value = Datum::boolean(false)});
-    }
-    out.push_back(std::move(next));
+    const Intent intent = function_forms::intent_of(workload, each);
+    const bool has_output = entry.has_output() || returns_something(workload, each, intent);
+    out.push_back({.form = entry.form.get(),
+                   .values = placeholders_of(each, changes(workload, each)),
+                   .intent = intent,
+                   .wanted = has_output ? Invocation::Wanted::output : Invocation::Wanted::nothing,
+                   .is_function = true,
+                   .has_texts = texts->second,
+                   .may_decline = !has_output && entry.form->protocol() != Protocol::redis &&
+                                  workload.find_function(each.function)->may_decline});
   }
   return out;
 }
 
-Exchange FunctionForms::begin(const std::vector<Invocation>& invocations, const Route& route) {
-  Exchange out = invocations.front().form->invoke(invocations, route);
-  out.receive = [receive = std::move(out.receive),
-                 is_whole = invocations.front().function == hosting::kTransactionOp](
-                    std::string_view data, StreamState state) {
-    std::optional<Reply> reply = receive(data, state);
-    if (!reply || !reply->answer || reply->outputs.empty()) return reply;
-    const history::Datum outputs =
-        is_whole ? reply->outputs.front() : history::Datum::list(reply->outputs);
-    // The checker reports outputs of the wrong form. No content means that all of them are null.
-    const bool is_empty = outputs.is_nil() || outputs == history::Datum::text("");
-    reply->answer->value = is_empty ? "" : history::to_json(outputs);
-    return reply;
-  };
-  return out;
+std::string FunctionForms::answer_for(const std::vector<Invocation>& invocations,
+                                      const std::vector<history::Datum>& outputs) {
+  const bool is_whole =
+      invocations.front().form->name() == "functions." + std::string(hosting::kTransactionOp);
+  const history::Datum all = is_whole ? outputs.front() : history::Datum::list(outputs);
+  // The checker reports outputs of the wrong form. No content means that all of them are null.
+  return all.is_nil() || all == history::Datum::text("") ? "" : history::to_json(all);
 }
 
 }  // namespace rejoin::sim::real

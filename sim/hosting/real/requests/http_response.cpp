@@ -1,11 +1,11 @@
-#include "sim/hosting/real/clients/http_response.hpp"
+#include "sim/hosting/real/requests/http_response.hpp"
 
 #include <boost/beast/http/basic_parser.hpp>
 #include <cstdint>
 #include <utility>
 
 #include "model/text/strings.hpp"
-#include "sim/hosting/real/clients/templates.hpp"
+#include "sim/hosting/real/requests/templates.hpp"
 
 namespace rejoin::sim::real {
 
@@ -31,10 +31,10 @@ class HttpResponseReader::Parser final : public boost::beast::http::basic_parser
     response.status_line = "HTTP/1." + std::to_string(version % 10) + ' ' + std::to_string(code);
     if (!reason.empty()) (response.status_line += ' ').append(reason.data(), reason.size());
   }
-  void on_field_impl(Field field, Text /*name*/, Text value, Error& /*error*/) override {
+  void on_field_impl(Field field, Text name, Text value, Error& /*error*/) override {
     if (is_header_done()) return;  // older versions of Beast report trailers here
     const std::string_view text(value.data(), value.size());
-    if (field == Field::location) response.location = text;
+    response.headers.emplace_back(ascii_lower({name.data(), name.size()}), text);
     if (field == Field::content_encoding || field == Field::transfer_encoding) {
       const std::string coding = ascii_lower(text);
       if (!coding.empty() && coding != "identity" && coding != "chunked") response.coding = coding;
@@ -126,6 +126,7 @@ std::optional<HttpResponseReader::Result> HttpResponseReader::parse_pending() {
     if (!parser_->is_done()) continue;
     const unsigned status = parser_->response.status;
     if (status / 100 != 1 || status == kSwitchingProtocols) {
+      parser_->response.keeps_connection = parser_->keep_alive() && pending_.empty();
       return Result(std::move(parser_->response));
     }
     parser_ = std::make_unique<Parser>(is_head_);

@@ -1,4 +1,4 @@
-#include "sim/hosting/real/clients/model_sample.hpp"
+#include "sim/hosting/real/requests/model_sample.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,0 +1,110 @@
+// A command-line client as a request. Its exit status and its output are the reply.
+#include <algorithm>
+#include <utility>
+
+#include "model/command_words.hpp"
+#include "model/text/strings.hpp"
+#include "sim/hosting/real/requests/request_form.hpp"
+
+namespace rejoin::sim::real {
+
+namespace command_form {
+namespace {
+
+// They stand for the braces of a request's placeholder while those of the command are filled in.
+constexpr char kOpening = '\x01';
+constexpr char kClosing = '\x02';
+
+std::string unmarked(std::string text) {
+  std::ranges::replace(text, kOpening, '{');
+  std::ranges::replace(text, kClosing, '}');
+  return text;
+}
+
+// Whether the word at that index is the script of a shell.
+bool is_script(const std::vector<std::string>& words, std::size_t index) {
+  const auto is_shell = [](const std::string& word) {
+    return is_any_of(word.substr(word.rfind('/') + 1), {"sh", "bash", "dash", "ash", "ksh", "zsh"});
+  };
+  const auto end = words.begin() + static_cast<std::ptrdiff_t>(index);
+  const auto shell = std::find_if(words.begin(), end, is_shell);
+  const auto is_option = [](const std::string& word) { return word.starts_with('-'); };
+  return shell != end && end[-1].starts_with('-') && end[-1].find('c') != std::string::npos &&
+         (std::all_of(shell + 1, end, is_option) || end[-1] == "-c");
+}
+
+class CommandForm final : public RequestForm {
+ public:
+  CommandForm(Basis basis, std::string command)
+      : RequestForm(std::move(basis)), command_(std::move(command)) {}
+
+  [[nodiscard]] Exchange begin(std::span<const Invocation> invocations,
+                               const Sending& /*sending*/) const override {
+    return CommandExchange{
+        .command = command_,
+        .fill = [values = values_of(invocations.front())](const std::string& word) {
+          return word.find(kOpening) == std::string::npos ? word
+                                                          : fill_word(unmarked(word), values);
+        }};
+  }
+
+ private:
+  const std::string command_;
+};
+
+}  // namespace
+}  // namespace command_form
+
+std::string marked_command(std::string_view command, const SystemOptions& system) {
+  std::string out(command);
+  for (std::size_t at = 0; (at = out.find('{', at)) != std::string::npos; ++at) {
+    const PlaceholderUse use = placeholder_at(std::string_view(out).substr(at));
+    const std::string name(use.name);
+    const bool is_of_command = is_builtin_placeholder(name) || system.settings.contains(name) ||
+                               system.roles.contains(name);
+    if (name.empty() || (is_of_command && name != "key" && name != "value")) continue;
+    out[at] = command_form::kOpening;
+    out[at + use.size - 1] = command_form::kClosing;
+  }
+  return out;
+}
+
+ParsedForm parse_command_form(RequestForm::Basis basis, std::string_view command) {
+  using namespace command_form;
+  const SystemOptions& system = *basis.options.system;
+  std::string marked = marked_command(command, system);
+  if (const std::string wrong = problem_of_words(marked, system); !wrong.empty())
+    return tl::unexpected("has a wrong command: " + unmarked(wrong));
+  const std::vector<std::string> words = split_words(marked).value();
+  const auto program = std::ranges::find_if_not(words, is_assignment);
+  if (program == words.end() || program->find(kOpening) != std::string::npos)
+    return tl::unexpected(std::string("needs a program at the start of its command"));
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    for (std::size_t at = 0; (at = words[i].find(kOpening, at)) != std::string::npos; ++at) {
+      const std::string placeholder =
+          unmarked(words[i].substr(at, words[i].find(kClosing, at) + 1 - at));
+      if (is_script(words, i)) {
+        return tl::unexpected("has " + placeholder +
+                              " in the script of a shell, which would interpret it; pass it as an "
+                              "argument, as in sh -c './client \"$1\"' sh " +
+                              placeholder);
+      }
+      basis.templates += placeholder;
+    }
+  }
+  return std::make_unique<CommandForm>(std::move(basis), std::move(marked));
+}
+
+// No exit status guarantees that a command has had no effect.
+Response response_of(const CommandResult& result) {
+  if (!result.status) return Response::broken("the command ended with " + result.failure, false);
+  return {.meaning = result.status == 0 ? Meaning::success : Meaning::unknown,
+          .why = "exit status " + std::to_string(*result.status),
+          .is_complete = true,
+          .is_error = result.status != 0,
+          .number = result.status,
+          .content = history::Datum::text(result.output),
+          .errors = result.errors};
+}
+
+}  // namespace rejoin::sim::real
