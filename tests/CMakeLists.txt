@@ -274,6 +274,10 @@ if(REJOIN_REAL)
     rejoin_test("e2e/servers: operators, ${subject}" TIER default TARGETS rejoin
       COMMAND python3 -B ${here}/e2e/servers/operators.py ${rejoin} ${subject})
   endforeach()
+  foreach(class IN ITEMS Outcomes Features)
+    rejoin_test("e2e/protocols: ${class}" TIER default TARGETS rejoin PACKAGES openssl python3-h2 python3-protobuf
+      COMMAND python3 -B ${here}/e2e/protocols/scenarios.py ${rejoin} ${class})
+  endforeach()
   rejoin_test("e2e/deployments: nodes that differ, localhost, names, start order and restarts" TIER default
     TARGETS rejoin COMMAND python3 -B ${here}/e2e/deployments/scenarios.py ${rejoin})
   rejoin_test("e2e/deployments: init takes commands, and says why a cluster does not come up" TIER default

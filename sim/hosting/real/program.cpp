@@ -1,5 +1,5 @@
 // `system: { program: "./server --listen {address}:8080" }`: unmodified servers on the nodes, which
-// clients reach as the scenario says. Its manual is sim/manual/reference/programs.md.
+// clients reach as the scenario says. See programs.md and clients.md in sim/manual/reference.
 #include <fmt/format.h>
 #include <unistd.h>
 

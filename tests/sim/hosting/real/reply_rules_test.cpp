@@ -300,7 +300,7 @@ TEST_CASE("a value is decoded as the request says, or as the first value shows")
         '=' + kValue);
   CHECK(outcome(reading(""), Intent::read, http_reply(200, '"' + kValue + '"')) == '=' + kValue);
   CHECK(outcome(reading("<v>(.*)</v>"), Intent::read, http_reply(200, "<v>a</v>")) == "=a");
-  CHECK(outcome(reading("header X-V"), Intent::read, http_reply(204, "", "x-v: a\r\n")) == "=a");
+  CHECK(outcome(reading("header X-V"), Intent::read, http_reply(200, "", "x-v: a\r\n")) == "=a");
   RequestSpec spec = reading("");
   spec.encoding = ValueEncoding::plain;
   CHECK(outcome(spec, Intent::read, http_reply(200, base64)) == '=' + base64);
