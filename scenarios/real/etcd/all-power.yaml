@@ -14,13 +14,18 @@ cluster:
       --listen-peer-urls http://{address}:2380 --initial-advertise-peer-urls http://{address}:2380
       --initial-cluster {peers|{node}=http://{address}:2380}
     ready: "GET :2379/health"
-    client: "/usr/bin/python3 ask.py"
+    proto: kv.proto
+    read: { request: 'grpc :2379 etcdserverpb.KV/Range {"key": {key}}', output: /kvs/0/value }
+    direct-read:
+      request: 'grpc :2379 etcdserverpb.KV/Range {"key": {key}, "serializable": true}'
+      output: /kvs/0/value
+    write: 'grpc :2379 etcdserverpb.KV/Put {"key": {key}, "value": {value}}'
+    remove: 'grpc :2379 etcdserverpb.KV/DeleteRange {"key": {key}}'
     needs: "etcd, of Debian's package etcd-server"
     tried: "etcd Version: 3.4.23"
 client: { try-timeout: 50ms, timeout: 50ms }
 timeline:
   - { label: load, at: 3s, write: { keys: key-1..key-100, via: node-1, every: 5ms }, background: true }
   - { label: fault, at: { pick: 3200ms..3900ms }, crash: nodes, for: 5s }
-  - { label: await, at: 19s, write: { key: await-3, via: node-1 } }
-  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-100, via: node-1 } }
+  - { label: look, at: 20s, read: { keys: key-1..key-100, via: node-1 } }
 check: [linearizable, last-reads-answered]

@@ -5,6 +5,7 @@ format: 1
 extends: cas.yaml
 cluster:
   system:
-    client: "/usr/bin/python3 ask.py --serializable"
+    read:
+      request: 'grpc :2379 etcdserverpb.KV/Range {"key": {key}, "serializable": true}'
 expect:
   violates: [linearizable]

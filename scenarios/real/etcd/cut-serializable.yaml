@@ -7,6 +7,7 @@ format: 1
 extends: cut.yaml
 cluster:
   system:
-    client: "/usr/bin/python3 ask.py --serializable"
+    read:
+      request: 'grpc :2379 etcdserverpb.KV/Range {"key": {key}, "serializable": true}'
 expect:
   violates: [linearizable]

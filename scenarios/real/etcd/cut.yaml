@@ -9,11 +9,9 @@ extends: all-power.yaml
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
-  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 3s, workload: { keys: key-1..key-5, for: 13s, clients: 2, think: 20ms..50ms }, background: true }
   - { label: first, at: { pick: 3500ms..4500ms }, partition: [[node-1, client-1], [node-2, node-3, client-2]], for: 3s }
   - { label: second, at: 8s, partition: [[node-2, client-1], [node-1, node-3, client-2]], for: 3s }
   - { label: third, at: 12s, partition: [[node-3, client-1], [node-1, node-2, client-2]], for: 3s }
-  - { label: await, at: 20s, write: { key: await-3, via: node-1 } }
-  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-5 } }
+  - { label: look, at: 20s, read: { keys: key-1..key-5 } }

@@ -9,7 +9,6 @@ client: { try-timeout: 1s, timeout: 1s }
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
-  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 3s, workload: { keys: key-1..key-5, for: 15s, clients: 2, think: { pick: [30ms..150ms, 100ms..500ms] } } }
   - { label: look, read: { keys: key-1..key-5 } }

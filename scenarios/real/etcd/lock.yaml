@@ -6,12 +6,12 @@ format: 1
 extends: all-power.yaml
 cluster:
   clients: 3
-  system: { client: none, driver: "/usr/bin/python3 lock_driver.py" }
+  # The driver also serves the `read` and `write` of the model.
+  system: { read: none, write: none, driver: "/usr/bin/python3 lock_driver.py" }
 client: { try-timeout: 5s, timeout: 5s }
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
-  - { label: await, remove: true }
   - { label: look, remove: true }
   - label: load
     at: 3s

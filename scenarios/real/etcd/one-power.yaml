@@ -11,7 +11,5 @@ timeline:
   - { label: fault, crash: node-1, for: 2s }
   - { label: second, at: 7s, crash: node-2, for: 2s }
   - { label: third, at: 11s, crash: node-3, for: 2s }
-  - { label: await, remove: true }
   - { label: look, remove: true }
-  - { label: await, at: 16s, write: { key: await-3, via: node-1 } }
-  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-150 } }
+  - { label: look, at: 20s, read: { keys: key-1..key-150 } }

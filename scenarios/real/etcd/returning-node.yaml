@@ -8,13 +8,11 @@ extends: all-power.yaml
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
-  - { label: await, remove: true }
   - { label: look, remove: true }
-  - { label: await-start, at: 10s, write: { key: await-3, via: node-1 } }
-  - { label: T0, when: { logged: "cluster is stable" }, write: { keys: key-1..key-100, via: node-1 } }
+  - { label: T0, at: 10s, write: { keys: key-1..key-100, via: node-1 } }
   - { label: T1, after: 1s, crash: node-3 }
-  - { label: await-two, after: 1s, write: { key: await-2, via: node-1 } }
-  - { label: T3, when: { logged: "cluster is stable" }, write: { keys: key-101..key-150, via: node-1 } }
+  # If node-3 was the leader, the others need up to two seconds to elect a new one.
+  - { label: T3, after: 5s, write: { keys: key-101..key-150, via: node-1 } }
   - { label: T4, after: 3s, restart: node-3 }
   - { label: serving, when: { logged: "ready to serve client requests" }, wait: true }
   - { label: T5, after: 300ms, read: { key: key-125, via: node-3, direct: true }, expect: value }

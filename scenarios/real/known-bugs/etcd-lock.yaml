@@ -5,6 +5,9 @@ format: 1
 extends: etcd.yaml
 cluster:
   system:
+    # The driver also serves the `read` and `write` of the model.
+    read: none
+    write: none
     driver: "/usr/bin/python3 etcd/lock_driver.py {fencing}"
     settings: { version: 3.5.5, fencing: "" }
 timeline:

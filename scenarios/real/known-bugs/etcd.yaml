@@ -14,6 +14,11 @@ cluster:
     settings: { version: 3.5.2 }
     needs: "known-bugs/bin, which build.sh creates"
     ready: "GET :2379/health"
-    driver: "/usr/bin/python3 etcd/ask.py"
+    proto: etcd/kv.proto
+    read: { request: 'grpc :2379 etcdserverpb.KV/Range {"key": {key}}', output: /kvs/0/value }
+    direct-read:
+      request: 'grpc :2379 etcdserverpb.KV/Range {"key": {key}, "serializable": true}'
+      output: /kvs/0/value
+    write: 'grpc :2379 etcdserverpb.KV/Put {"key": {key}, "value": {value}}'
 nemesis:
   tolerates: [kills, cluster-kills, power-loss, cluster-power-loss, stops, pauses, partitions, delays, slow-disks]

@@ -12,5 +12,13 @@ cluster:
     program: >-
       mariadbd --no-defaults --datadir={data} --socket={data}/socket --bind-address={address}
       --skip-grant-tables
-    client: "python3 ask-sql.py mariadb -h {address} -D store -Nse"
     ready: ":3306"
+    # Keys and values, such as key-1 and client-1/7, contain no quotes that SQL would need escaped.
+    read:
+      run: mariadb -h {address} -D store -Nse "SELECT value FROM store WHERE name = '{key}'"
+    write:
+      run: mariadb -h {address} -D store -Nse "REPLACE INTO store VALUES ('{key}', '{value}')"
+    remove:
+      run: mariadb -h {address} -D store -Nse "DELETE FROM store WHERE name = '{key}'"
+  setup:
+    - run: mariadb -h {address} -D store -Nse "CREATE TABLE store (name VARCHAR(99) PRIMARY KEY, value TEXT)"

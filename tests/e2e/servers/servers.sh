@@ -57,6 +57,8 @@ readonly ATTEMPTS=30
 
 run_file() { # SEED FILE ARGUMENT...
   local options=("${environment[@]}")
+  # `--set` replaces the file's own variables, so they are repeated.
+  [ ${#options[@]} -eq 0 ] || options[1]+=$(sed -n 's/^    environment: / /p' "$2")
   ! grep -q newer/ "$2" || options=()
   run_seed "$@" "${options[@]}" 2>&1
 }
