@@ -1,13 +1,20 @@
 #include "sim/wire/proto_types.hpp"
 
 #include <fmt/format.h>
+#include <google/protobuf/any.pb.h>
+#include <google/protobuf/duration.pb.h>
 #include <google/protobuf/dynamic_message.h>
+#include <google/protobuf/empty.pb.h>
+#include <google/protobuf/field_mask.pb.h>
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/struct.pb.h>
+#include <google/protobuf/timestamp.pb.h>
 #include <google/protobuf/type.pb.h>
 #include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/type_resolver.h>
 #include <google/protobuf/util/type_resolver_util.h>
+#include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
 #include <map>
@@ -430,6 +437,13 @@ ProtoSet::ProtoSet() {
 }
 
 bool ProtoSet::is_built_in(const std::string& name) {
+  // A static library contributes only the files that something refers to.
+  namespace pb = google::protobuf;
+  for (const pb::Descriptor* (*const link)() :
+       {pb::Any::descriptor, pb::BoolValue::descriptor, pb::Duration::descriptor,
+        pb::Empty::descriptor, pb::FieldMask::descriptor, pb::Struct::descriptor,
+        pb::Timestamp::descriptor})
+    (void)link();
   return name.starts_with("google/protobuf/") &&
          google::protobuf::DescriptorPool::generated_pool()->FindFileByName(name) != nullptr;
 }

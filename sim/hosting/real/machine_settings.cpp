@@ -319,6 +319,18 @@ std::string problem_of_executable(const SystemOptions& options, const std::strin
   return {};
 }
 
+std::string request_texts(const SystemOptions& options) {
+  std::string out;
+  for (const char* const param : {"headers", "redis_user", "redis_password"})
+    out += text_param(options, param);
+  for (const RequestSpec* const spec : requests_of(options)) {
+    out += spec->command + spec->request + spec->token_default.value_or("");
+    for (const auto& [name, value] : spec->headers) out += value;
+  }
+  if (const auto& s3 = options.requests.s3) out += s3->access_key + s3->secret_key + s3->region;
+  return out;
+}
+
 std::string templates_of(const SystemOptions& options,
                          const std::vector<std::string_view>& commands) {
   const Deployment& deployment = options.deployment;
@@ -326,7 +338,7 @@ std::string templates_of(const SystemOptions& options,
                     deployment.driver + deployment.leader.matches + deployment.leader.logged +
                     deployment.leader.until + options.sharding.repaired.logged;
   for (const std::string_view each : commands) out += text_param(options, each);
-  for (const RequestSpec* const spec : requests_of(options)) out += spec->command;
+  if (options.name == kProgramSystem) out += request_texts(options);
   if (const auto& tls = options.requests.tls)
     out += tls->ca + tls->certificate + tls->key + tls->name;
   for (const auto& [name, command] : deployment.processes) out += command;
@@ -340,10 +352,6 @@ std::string templates_of(const SystemOptions& options,
     add_container(variant.container);
     out += variant.command + variant.environment;
     for (const auto& [name, value] : variant.settings) out += value;
-  }
-  if (options.name == kProgramSystem) {
-    SystemOptions requests = options;
-    change_requests(requests, [&out](const std::string& text) { out += text; });
   }
   // A setting may name another one.
   for (const auto& [name, value] : options.settings) out += value;

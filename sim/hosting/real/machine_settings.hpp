@@ -35,6 +35,8 @@ namespace rejoin::sim::real {
 [[nodiscard]] std::string templates_of(const SystemOptions& options,
                                        const std::vector<std::string_view>& commands);
 
+// The part of that which belongs to the requests of a program, with their credentials.
+[[nodiscard]] std::string request_texts(const SystemOptions& options);
 // 0 unless clients run a driver.
 [[nodiscard]] std::uint32_t client_machines_in(const Schedule& schedule);
 [[nodiscard]] bool checks_assertions(const Schedule& schedule);

@@ -344,14 +344,10 @@ std::string problem_of_deployment(const SystemOptions& options) {
 // Of the programs and files that the requests need.
 std::string problem_of_requests(const SystemOptions& options, const ScenarioForms& forms,
                                 NodeId node) {
-  for (const RequestSpec* const spec : requests_of(options)) {
+  for (const RequestForm* const form : forms.all()) {
     if (!options.deployment.first_start.empty()) break;
-    const std::string wrong =
-        problem_of_executable(options, marked_command(spec->command, options));
-    const char* const name = spec == &options.deployment.leader.request ? "leader"
-                             : spec == &options.sharding.leave          ? "leave"
-                                                                        : "run";
-    if (!wrong.empty()) return fmt::format("for `{}`, {}", name, wrong);
+    const std::string wrong = problem_of_executable(options, form->command());
+    if (!wrong.empty()) return fmt::format("for `{}`, {}", form->name(), wrong);
   }
   if (options.requests.tls && std::ranges::any_of(forms.all(), &RequestForm::uses_tls)) {
     if (const auto context = load_tls(options, node); !context) return context.error();
@@ -378,10 +374,6 @@ std::string problem_of_node(const SystemOptions& options, NodeId node) {
   const auto requests = ScenarioForms::of(options);
   if (!requests) return requests.error();
   if (wrong = problem_of_requests(options, *requests, node); !wrong.empty()) return wrong;
-  SystemOptions filled = options;
-  change_requests(filled, [&options](std::string& text) { text = with_dotenv(text, options); });
-  if (!ScenarioForms::of(filled))
-    return "a value of `dotenv` does not fit into a request: it may have a brace or a line break";
   const auto dollars = check_dollars(options);
   return dollars ? "" : dollars.error();
 }
@@ -405,7 +397,6 @@ std::unique_ptr<Replica> make(Machine& machine, const SystemOptions& role) {
     return make_driver_machine(machine, role, commands_of(machine, role));
   auto options = options_on(role, machine.node());
   if (!options) throw InputError(options.error());  // Its image has gone since problem() saw it.
-  change_requests(*options, [&](std::string& text) { text = with_dotenv(text, role); });
   return std::make_unique<ProgramNode>(machine, *options);
 }
 

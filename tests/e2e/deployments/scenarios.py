@@ -320,7 +320,8 @@ while True:
           write: "PUT :8001/{{key}}?k={{env:KEY}} {{value}}" """) + steps("write: key-1", "read: key-1")
         report = str(self.report(scenario))
         self.assertTrue("k={env:KEY}" in report and "hunter" not in report, report)
-        self.rejected("does not fit into a request", scenario, "cluster.system.read=GET :8001/{key}/{env:ODD}")
+        report = str(self.report(scenario, "cluster.system.read=GET :8001/{key}/{env:ODD}"))
+        self.assertIn("/key-1/{env:ODD}", report)
 
     def test_the_variables_of_other_tools_stay_in_files(self):
         for keys in ("", "dotenv: .env,"):

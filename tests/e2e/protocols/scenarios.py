@@ -139,6 +139,17 @@ class Features(Served):
         key = "-a b'\"; $(exit 1) {node} {value}"
         self.passing(self.scenario(COMMAND, [{"write": {"keys": [key]}, "expect": "ok"}, {"read": {"keys": [key]}, "expect": "value"}]))
 
+    def test_a_variable_is_escaped_and_stays_out_of_reports(self):
+        (FILES / "secrets").write_text("""PREFIX='s3cr&t pa"ss/word'\n""")
+        system = {"program": f"{STORE} http", "dotenv": "secrets", "read": "GET :8080/kv/{env:PREFIX}{key}",
+                  "write": "PUT :8080/kv/{env:PREFIX}{key} {value}"}
+        self.passing(self.scenario(system, ROUND))
+        echo = {"write": "PUT :8080/kv/{key} " + "." * 30 + "{env:PREFIX}{value}",
+                "read": {"request": "GET :8080/kv/{key}", "output": "/v"}}
+        text = self.output(self.scenario(system | echo, ROUND), "-v")
+        self.assertIn("is not JSON", " ".join(text.split()))
+        self.assertNotIn("s3cr", text)
+
     def test_probes_have_the_same_fields(self):
         system = COMMAND | {"program": "sh -c 'sleep 3; echo up > /data/state; exec sleep 9999'",
                             "ready": {"run": "cat /data/state", "output": "^up"},
@@ -152,7 +163,8 @@ class Features(Served):
 
     def test_a_noisy_driver_writes_while_requests_read(self):
         (FILES / "driver.py").write_text("""import json, socket, sys
-print("library 1.0", '{"level": "info", "id": 1, "msg": "hello"}', '{"jsonrpc": "2.0", "id": 1, "result": "x"}', sep="\\n")
+print("library 1.0", '{"level": "info", "id": 1, "msg": "hello"}', '{"jsonrpc": "2.0", "id": 1, "result": "ok"}',
+      '{"_id": "key-1", "result": "created"}', '{"ok": true, "id": "key-1"}', 'got {"id": 1, "result": "created"}', sep="\\n")
 for line in sys.stdin:
     ask = json.loads(line)
     print(line, "connecting...", sep="", end="")
@@ -161,7 +173,7 @@ for line in sys.stdin:
         with socket.create_connection((node, 8080)) as server:
             server.sendall(f"PUT /kv/{ask['key']} HTTP/1.1\\r\\nContent-Length: {len(ask['value'])}\\r\\n\\r\\n{ask['value']}".encode())
             server.recv(999)
-    print(json.dumps({"id": ask["id"], "result": "ok"}))
+    print(json.dumps({"id": ask["id"], "result": "ok"}), "closing")
 """)
         def scenario(nodes, key, timeline=ROUND[:1]):
             system = {"program": f"{STORE} http", "driver": f"/usr/bin/python3 -S driver.py {nodes}", key: HTTP["read"]}

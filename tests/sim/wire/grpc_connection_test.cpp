@@ -9,7 +9,7 @@
 namespace rejoin::sim::wire::grpc_connection_test {
 namespace {
 
-using namespace std::string_literals;
+using std::string_literals::operator""s;
 using Kind = GrpcResult::Kind;
 
 const Headers kGrpc{{":status", "200"}, {"content-type", "application/grpc+proto"}};

@@ -10,7 +10,7 @@ namespace rejoin::sim::wire::proto_types_test {
 namespace {
 
 namespace fs = std::filesystem;
-using namespace std::string_literals;
+using std::string_literals::operator""s;
 using doctest::Contains;
 
 const std::string kHead = "syntax = \"proto3\"; package t;\n";

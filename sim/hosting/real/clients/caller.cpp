@@ -69,7 +69,8 @@ void Caller::ask_for_owners(const RequestForm& form, const std::string& pointer,
   sender_.perform({.invocations = {{.form = &form,
                                     .values = values,
                                     .intent = Intent::probe,
-                                    .wanted = Invocation::Wanted::output}},
+                                    .wanted = Invocation::Wanted::output,
+                                    .takes_any_output = true}},
                    .patience = patience_for(request),
                    .done = [this, request, place = fill_template(pointer, Syntax::pointer, values)](
                                const Reply& reply, bool /*is_of_before*/) {

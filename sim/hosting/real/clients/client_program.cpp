@@ -1,7 +1,6 @@
 #include "sim/hosting/real/clients/client_program.hpp"
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
@@ -19,28 +18,31 @@ namespace {
 
 constexpr std::size_t kAnswerSearchesMax = 32;  // in one line
 
-bool is_log_record(const nlohmann::json& json) {
-  return std::ranges::any_of(std::array{"jsonrpc", "op", "level", "msg", "message", "event"},
-                             [&json](const char* name) { return json.contains(name); });
+bool has_known_result(const nlohmann::json& json) {
+  const auto result = json.find("result");
+  return result != json.end() && result->is_string() &&
+         is_any_of(result->get<std::string>(),
+                   {"ok", "value", "not-found", "refused", "not-owner"});
+}
+
+bool has_number_as_id(const nlohmann::json& json) {
+  return json.contains("id") && json["id"].is_number_unsigned();
 }
 
 bool is_answer(const nlohmann::json& json) {
-  if (!json.is_object() || !json.contains("id") || !json["id"].is_number_unsigned()) return false;
-  const auto result = json.find("result");
-  return result != json.end() && result->is_string() &&
-         (!is_log_record(json) ||
-          is_any_of(result->get<std::string>(),
-                    {"ok", "value", "not-found", "refused", "not-owner"})) &&
-         !json.contains("jsonrpc");
+  return has_number_as_id(json) && has_known_result(json) && !json.contains("jsonrpc");
 }
 
 // To take such a line for a log would turn every operation into a timeout.
 bool is_mistaken_answer(std::string_view line) {
   const auto json = nlohmann::json::parse(line, nullptr, false);
-  if (json.is_object())
-    return !is_log_record(json) && (json.contains("id") || json.contains("result"));
-  return line.starts_with("{\"id\"") ||
-         (line.starts_with("{'id'") && line.find("'result'") != line.npos);
+  if (!json.is_object()) return line.starts_with("{'id'") && line.find("'result'") != line.npos;
+  const auto is_of_answers = [](const auto& item) {
+    return is_any_of(item.key(), {"id", "result", "status", "value", "output", "outputs", "error"});
+  };
+  const auto members = json.items();
+  return (has_number_as_id(json) || has_known_result(json)) &&
+         std::all_of(members.begin(), members.end(), is_of_answers);
 }
 
 std::optional<SystemAnswer> answer_of(const nlohmann::json& line) {
@@ -104,27 +106,29 @@ void ClientProgram::read(std::string_view line) {
     failure_({"invalid-client-output",
               "the client program wrote " + json_text(line) + ", " + std::string(why)});
   };
+  reject_deep_json(line, "the client program");
+  std::string_view text = trimmed(line, " \t\r");
+  nlohmann::json json = nlohmann::json::parse(text, nullptr, false);
   // A library may have printed something without a line break.
-  std::string_view text = line;
-  nlohmann::json json;
-  for (std::size_t tries = 0, at = 0; !is_answer(json); ++tries, ++at) {
-    at = line.find('{', at);
-    if (at == std::string_view::npos || tries == kAnswerSearchesMax) {
-      if (!is_mistaken_answer(line)) return on_other_line_(line);
-      return fail("and not an answer such as {\"id\":7,\"result\":\"ok\"}");
-    }
-    text = line.substr(at);
-    reject_deep_json(text, "the client program");
+  const bool has_more = json.is_discarded();
+  for (std::size_t tries = 0, at = 0; has_more && !is_answer(json) && tries < kAnswerSearchesMax;
+       ++tries, ++at) {
+    std::size_t end = at = line.find('{', at);
+    if (at == std::string_view::npos) break;
+    if (!history::parse_json(line, end)) continue;
+    text = line.substr(at, end - at);
     json = nlohmann::json::parse(text, nullptr, false);
   }
+  if (!is_answer(json) && !is_mistaken_answer(line)) return on_other_line_(line);
+  if (!has_number_as_id(json))
+    return fail("and not an answer such as {\"id\":7,\"result\":\"ok\"}");
   const auto id = json["id"].get<std::uint64_t>();
   auto found = open_.extract(id);
+  if (has_more) on_other_line_(line);
   // A program that logs its answers repeats each of them.
-  const bool has_prefix = !trimmed(line.substr(0, line.size() - text.size())).empty();
-  if (has_prefix) on_other_line_(found.empty() ? line : line.substr(0, line.size() - text.size()));
-  if (found.empty() && (has_prefix || taken_from_logs_.erase(id) != 0)) return;
+  if (found.empty() && (has_more || taken_from_logs_.erase(id) != 0)) return;
   if (found.empty()) return fail("and no such request is open");
-  if (has_prefix) taken_from_logs_.insert(id);
+  if (has_more) taken_from_logs_.insert(id);
   const Open& open = found.mapped();
   const auto answer =
       open.micro_ops == 0 ? answer_of(json) : transaction_answer_of(json, text, open.micro_ops);

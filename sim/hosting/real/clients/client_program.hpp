@@ -49,7 +49,7 @@ class ClientProgram {
   SdkNotice notice_;
   std::uint64_t last_id_ = 0;
   std::map<std::uint64_t, Open> open_;
-  std::set<std::uint64_t> taken_from_logs_;  // Their answers followed other text in a line.
+  std::set<std::uint64_t> taken_from_logs_;  // Their answers had other text in their line.
 };
 
 }  // namespace rejoin::sim::real

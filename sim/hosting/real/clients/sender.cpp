@@ -105,11 +105,12 @@ void Sender::run(const Shared& attempt, CommandExchange command) {
     }
   }
   // Tools print their state on either stream, but a value only on standard output.
+  const Invocation& invocation = attempt->invocations.front();
+  const bool merges = invocation.intent == Intent::probe &&
+                      invocation.wanted == Invocation::Wanted::nothing &&
+                      !attempt->form().rules.names(ReplyPart::Kind::errors);
   const auto errand = std::make_shared<Errand>(
-      Errand{.command = attempt->form().name(),
-             .is_quiet = true,
-             .splits_errors = attempt->invocations.front().intent != Intent::probe ||
-                              attempt->invocations.front().wanted != Invocation::Wanted::nothing});
+      Errand{.command = attempt->form().name(), .is_quiet = true, .splits_errors = !merges});
   supervisor_.run_now(errand, started, [this, attempt, errand] {
     constexpr std::string_view kLineBreaks = "\r\n";
     if (!errand->has_started) return on_response(attempt, Response::unsent(errand->failure));
@@ -177,7 +178,9 @@ bool Sender::awaits_bucket(const Shared& attempt, Response& response) {
     return true;
   }
   const auto creation = std::make_shared<Attempt>(
-      Attempt{.invocations = {{.form = form.bucket_creation(), .intent = Intent::write}},
+      Attempt{.invocations = {{.form = form.bucket_creation(),
+                               .values = attempt->invocations.front().values,
+                               .intent = Intent::write}},
               .client = attempt->client,
               .route = {.host = attempt->route.host, .port = attempt->route.port}});
   creation->done = [this, attempt, again, &bucket](const Reply& reply) {
@@ -213,10 +216,16 @@ void Sender::record(const Attempt& attempt, const Response& response) const {
 
 void Sender::on_response(const Shared& attempt, Response response) {
   const bool only_reads =
+      !attempt->form().is_order &&
       std::ranges::none_of(attempt->invocations, has_effect, &Invocation::intent);
   if (response.was_idle && node_.has_programs() &&
       (only_reads || response.meaning == Meaning::refused))
     return send(attempt);
+  response.mask = [this](std::string_view text) { return node_.mask()(text); };
+  // These bytes begin a TLS alert.
+  if (!attempt->form().uses_tls() && !response.is_complete &&
+      response.first_bytes.starts_with("\x15\x03"))
+    response.why += "; the server speaks TLS, which needs `tls`";
   record(*attempt, response);
   if (awaits_bucket(attempt, response)) return;
   Reply reply = reply_for(attempt->invocations, response,

@@ -90,21 +90,6 @@ bool have_own_ports(const SystemOptions* role) {
 }  // namespace
 }  // namespace node_options
 
-void change_requests(SystemOptions& options, const std::function<void(std::string&)>& change) {
-  for (const char* const param : {"headers", "redis_user", "redis_password"}) {
-    std::string text = text_param(options, param);
-    change(text);
-    node_options::set_text(options, param, text);
-  }
-  for (RequestSpec* const spec : requests_of(options)) {
-    change(spec->request);
-    for (auto& [name, value] : spec->headers) change(value);
-  }
-  if (std::optional<S3Settings>& s3 = options.requests.s3) {
-    for (std::string* const text : {&s3->access_key, &s3->secret_key, &s3->region}) change(*text);
-  }
-}
-
 tl::expected<SystemOptions, std::string> options_on(const SystemOptions& role, NodeId node) {
   using node_options::joined;
   SystemOptions out = role;

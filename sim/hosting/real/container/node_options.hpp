@@ -23,8 +23,6 @@ class Lan;
 [[nodiscard]] tl::expected<SystemOptions, std::string> typical_requests(const SystemOptions& role);
 // The nodes whose options differ, or else one that stands for all.
 [[nodiscard]] std::vector<NodeId> distinct_nodes(const SystemOptions& role);
-// Calls `change` with each request that is no command, and with the headers and credentials.
-void change_requests(SystemOptions& options, const std::function<void(std::string&)>& change);
 
 // For the machine of a client, which has the host's files and never stalls.
 [[nodiscard]] SystemOptions options_of_driver(SystemOptions options);

@@ -112,6 +112,9 @@ ValueMask::ValueMask(const SystemOptions& options) {
     for (const std::string& line : split_at(value, "\r\n")) {
       if (!variables::is_worth_hiding(name, line)) continue;
       names_.emplace_back(line, '{' + name + '}');
+      // As it stands in a URL.
+      for (const char* const kept : {"", "/"})
+        names_.emplace_back(percent_encoded(line, kept), '{' + name + '}');
       // As it stands within quotes, in JSON or in a trace of system calls.
       std::ostringstream quoted;
       quoted << std::quoted(line);

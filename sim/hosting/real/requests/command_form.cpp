@@ -21,16 +21,19 @@ std::string unmarked(std::string text) {
   return text;
 }
 
-// Whether the word at that index is the script of a shell.
-bool is_script(const std::vector<std::string>& words, std::size_t index) {
+// The index of the script that a shell gets with -c. It is beyond the words if there is none.
+std::size_t place_of_script(const std::vector<std::string>& words) {
   const auto is_shell = [](const std::string& word) {
     return is_any_of(word.substr(word.rfind('/') + 1), {"sh", "bash", "dash", "ash", "ksh", "zsh"});
   };
-  const auto end = words.begin() + static_cast<std::ptrdiff_t>(index);
-  const auto shell = std::find_if(words.begin(), end, is_shell);
-  const auto is_option = [](const std::string& word) { return word.starts_with('-'); };
-  return shell != end && end[-1].starts_with('-') && end[-1].find('c') != std::string::npos &&
-         (std::all_of(shell + 1, end, is_option) || end[-1] == "-c");
+  auto at = static_cast<std::size_t>(std::ranges::find_if(words, is_shell) - words.begin()) + 1;
+  bool has_script = false;
+  for (; at < words.size() && words[at].find_first_of("-+") == 0; ++at) {
+    if (words[at].starts_with("--")) continue;
+    has_script = has_script || words[at].find('c') != std::string::npos;
+    if (words[at].find_first_of("oO") != std::string::npos) ++at;  // It names an option.
+  }
+  return has_script ? at : words.size();
 }
 
 class CommandForm final : public RequestForm {
@@ -38,6 +41,7 @@ class CommandForm final : public RequestForm {
   CommandForm(Basis basis, std::string command)
       : RequestForm(std::move(basis)), command_(std::move(command)) {}
 
+  [[nodiscard]] std::string command() const override { return command_; }
   [[nodiscard]] Exchange begin(std::span<const Invocation> invocations,
                                const Sending& /*sending*/) const override {
     return CommandExchange{
@@ -62,7 +66,8 @@ std::string marked_command(std::string_view command, const SystemOptions& system
     const std::string name(use.name);
     const bool is_of_command = is_builtin_placeholder(name) || system.settings.contains(name) ||
                                system.roles.contains(name);
-    if (name.empty() || (is_of_command && name != "key" && name != "value")) continue;
+    if (name.empty() || is_variable(name) || (is_of_command && name != "key" && name != "value"))
+      continue;
     out[at] = command_form::kOpening;
     out[at + use.size - 1] = command_form::kClosing;
   }
@@ -83,7 +88,7 @@ ParsedForm parse_command_form(RequestForm::Basis basis, std::string_view command
     for (std::size_t at = 0; (at = words[i].find(kOpening, at)) != std::string::npos; ++at) {
       const std::string placeholder =
           unmarked(words[i].substr(at, words[i].find(kClosing, at) + 1 - at));
-      if (is_script(words, i)) {
+      if (i == place_of_script(words)) {
         return tl::unexpected("has " + placeholder +
                               " in the script of a shell, which would interpret it; pass it as an "
                               "argument, as in sh -c './client \"$1\"' sh " +

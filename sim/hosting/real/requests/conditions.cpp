@@ -167,6 +167,18 @@ const std::optional<history::Datum>& ReplyReader::document() {
   return document_;
 }
 
+bool ReplyReader::is_object() const {
+  return trimmed(response_.content.as_text(), " \t\r\n").starts_with('{');
+}
+
+bool ReplyReader::is_cut_short() {
+  const std::string_view text = trimmed(response_.content.as_text(), " \t\r\n");
+  if (text.find_first_of("{[\"") != 0 || document()) return false;
+  const std::string valid = as_utf8(text, "?");
+  const auto parsed = history::parse_json(valid);
+  return !parsed && parsed.error().at + 1 >= valid.size();
+}
+
 std::string ReplyReader::pointer_of(const ReplyPart& part) const {
   return fill_template(part.name, Syntax::pointer, values_);
 }
@@ -272,6 +284,10 @@ bool Condition::matches(ReplyReader& reader, Intent intent) const {
   const bool claims_nothing =
       meaning == Meaning::unknown || (meaning == Meaning::refused && !has_effect(intent));
   if (response.redirect || (is_on_member() && !reader.document())) return false;
+  // Every gRPC error has these, whatever the type of the response.
+  if (response.method != nullptr && is_any_of(part.name, {"/code", "/message"}) &&
+      !response.method->response_field(part.name))
+    return false;
   if (response.is_error && !claims_nothing && !conditions::names_an_error(*this)) return false;
   if (test == Test::matches && part.kind == ReplyPart::Kind::whole)
     return re2::RE2::PartialMatch(reader.text(), *expression);

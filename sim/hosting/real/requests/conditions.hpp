@@ -61,6 +61,10 @@ class ReplyReader {
   [[nodiscard]] std::string text() const;
   // None: the content is a text that is not JSON.
   [[nodiscard]] const std::optional<history::Datum>& document();
+  // Whether the content begins like a JSON object.
+  [[nodiscard]] bool is_object() const;
+  // Whether it is the beginning of a JSON object, array or string, and lacks the end.
+  [[nodiscard]] bool is_cut_short();
   // None: the reply has no such part. The bytes of a gRPC field are decoded. Throws InputError if
   // the type of a gRPC response has no such field.
   [[nodiscard]] std::optional<history::Datum> find(const ReplyPart& part);

@@ -58,7 +58,7 @@ tl::expected<std::string, std::string> check_dollars(const SystemOptions& option
     for (std::size_t at = 0; (at = text.find('{', at)) != std::string_view::npos; ++at) {
       const PlaceholderUse use = placeholder_at(text.substr(at));
       const std::string_view name = use.name;
-      if (name.empty()) continue;
+      if (name.empty() || is_variable(name)) continue;
       const std::string placeholder(text.substr(at, use.size));
       const std::size_t end = at + use.size;
       if (!dollars::follows_dollar(text.substr(0, at), text.substr(end))) {

@@ -264,6 +264,7 @@ std::vector<Invocation> FunctionForms::invocations_of(const SystemRequest& reque
                    .wanted = has_output ? Invocation::Wanted::output : Invocation::Wanted::nothing,
                    .is_function = true,
                    .has_texts = texts->second,
+                   .takes_any_output = workload.is_open,
                    .may_decline = !has_output && entry.form->protocol() != Protocol::redis &&
                                   workload.find_function(each.function)->may_decline});
   }

@@ -20,6 +20,7 @@ using Json = nlohmann::ordered_json;
 using Kind = wire::ProtoField::Kind;
 
 constexpr std::string_view kList = "list";
+constexpr std::size_t kDetailBytesMax = 500;
 
 // gRPC's "Status codes and their use": with these, a server rejects a call for what it asks. The
 // others may follow a change, even RESOURCE_EXHAUSTED (a reply that is too large) and ABORTED.
@@ -165,7 +166,8 @@ class GrpcForm final : public RequestForm {
       out.method = &method;
       return out;
     }
-    if (!result.detail.empty()) out.why += ": " + printable(excerpt(result.detail));
+    if (!result.detail.empty())
+      out.why += ": " + printable(result.detail.substr(0, kDetailBytesMax));
     out.content = history::Datum::text("{\"code\":" + std::to_string(result.status) +
                                        ",\"message\":" + json_text(result.detail) + '}');
     const bool is_missing = intent == Intent::read && code == "NOT_FOUND";

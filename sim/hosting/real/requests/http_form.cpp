@@ -108,7 +108,11 @@ class HttpForm final : public RequestForm {
     syntax_ = type != nullptr ? syntax_of_type(*type) : syntax_of_body(parts_.body);
     if (protocol() != Protocol::s3 || parts_.target == '/' + bucket()) return;
     Basis plain = basis;
-    plain.options.headers.clear();
+    // These describe an object.
+    std::erase_if(plain.options.headers, [](const auto& header) {
+      const std::string name = ascii_lower(header.first);
+      return name.starts_with("if-") || name.starts_with("content-");
+    });
     creation_ = std::make_unique<HttpForm>(plain, Parts{"PUT", '/' + bucket(), ""});
     creation_->rules.name = "the creation of the bucket";
   }

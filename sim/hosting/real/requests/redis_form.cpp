@@ -258,13 +258,12 @@ class RedisForm final : public RequestForm {
       } else if (item.type == ':' || (item.type == '*' && !rules.output)) {
         reject(" is not a single value");
       }
-    } else if (has_effect(invocation.intent) && invocation.wanted == Invocation::Wanted::nothing &&
-               !rules.output) {
+    } else if (has_effect(invocation.intent) && invocation.wanted == Invocation::Wanted::nothing) {
       // The reply of these is a sum, or a count that is 0 if the set already was as requested.
       const bool is_counted = invocation.is_function && item.type == ':' &&
                               is_any_of(command_, {"incrby", "decrby", "hincrby", "sadd", "srem"});
       const std::optional<bool> written = is_counted ? true : was_written(item);
-      if (!written) reject(" is not known to be an acknowledgement");
+      if (!written && !rules.output) reject(" is not known to be an acknowledgement");
       if (written == false) {
         out.meaning = Meaning::refused;
         out.why += " means not written";

@@ -52,7 +52,8 @@ Datum typed(const Datum& given) {
 // The encoding in which `text` is a value that a client has written. Automatic: there is none.
 ValueEncoding encoding_of_written(const std::string& text) {
   if (writer_of(text)) return ValueEncoding::plain;
-  for (const ValueEncoding each : {ValueEncoding::base64, ValueEncoding::json}) {
+  for (const ValueEncoding each :
+       {ValueEncoding::base64, ValueEncoding::hex, ValueEncoding::json}) {
     if (writer_of(decoded(text, each).value_or(""))) return each;
   }
   return ValueEncoding::automatic;
@@ -100,10 +101,16 @@ class Reading {
     if (response_.redirect) return {.redirect = response_.redirect, .why = response_.why};
     if (response_.meaning != Meaning::success)
       return meaning(response_.meaning, response_.why).rejected(response_.is_rejected);
-    if (has_no_content() && output_.value_or(ReplyPart()).kind != ReplyPart::Kind::header)
+    if (has_no_content() && output_.value_or(ReplyPart()).kind != ReplyPart::Kind::header) {
+      if (invocation_.wanted == Wanted::nothing && output_)
+        return Reply::inconclusive(invocation_.intent, no_match());
       return meaning(invocation_.wanted == Wanted::value ? Meaning::missing : Meaning::success);
+    }
     if (!response_.is_result && needs_result()) return unusable(response_.why + " has no output");
     if (needs_document() && !reader_.document()) return not_json();
+    if (is_whole() && invocation_.intent != Intent::probe && protocol() != Protocol::redis &&
+        !invocation_.takes_any_output && reader_.is_cut_short())
+      return not_json();
     if (invocation_.is_function) reject_omitted_flags();
     if (invocation_.wanted == Wanted::nothing) return acknowledgement();
     return invocation_.wanted == Wanted::value ? value() : output();
@@ -124,15 +131,27 @@ class Reading {
     return invocation_.wanted != Wanted::nothing || invocation_.may_decline ||
            std::ranges::any_of(rules_.conditions, is_on_result);
   }
-  // Many servers acknowledge with an empty body, and describe only errors in JSON.
-  [[nodiscard]] bool needs_document() const {
-    const bool is_empty = response_.content == Datum::text("");
-    return wants_member() || std::ranges::any_of(rules_.conditions, [&](const Condition& each) {
-             return each.is_on_member() &&
-                    (!is_empty || needs_result() || each.test == Condition::Test::is_null);
-           });
+  [[nodiscard]] bool is_whole() const {
+    return !rules_.expression && (!output_ || output_->kind == ReplyPart::Kind::whole);
   }
-  [[nodiscard]] std::string shown() const { return printable(excerpt(reader_.text(), "`")); }
+  // Many servers describe only their errors in JSON.
+  [[nodiscard]] bool is_plain_success() const {
+    static const re2::RE2 kWords(
+        R"((?i)\W*(?:ok|done|success(?:ful)?|stored|saved|set|created|updated|deleted|accepted)?\W*)");
+    const std::string text = reader_.text();
+    if (invocation_.wanted == Wanted::value)
+      return rules_.expression || encoding_of_written(text) != ValueEncoding::automatic;
+    return !needs_result() && text.find_first_of("{[<") == text.npos &&
+           re2::RE2::FullMatch(text, kWords);
+  }
+  [[nodiscard]] bool needs_document() const {
+    return wants_member() || (std::ranges::any_of(rules_.conditions, &Condition::is_on_member) &&
+                              !is_plain_success());
+  }
+  [[nodiscard]] std::string shown(std::string_view text) const {
+    return printable(excerpt(response_.masked(text), "`"));
+  }
+  [[nodiscard]] std::string shown() const { return shown(reader_.text()); }
   [[nodiscard]] bool is_about_missing_key(std::string_view text) const {
     const auto key = std::ranges::find(invocation_.values, "key", &Placeholder::name);
     return says_missing(text, key == invocation_.values.end() ? "" : text_of(key->value));
@@ -206,7 +225,7 @@ class Reading {
     const bool is_missing = text.empty() || is_about_missing_key(text);
     if (is_missing && rules_.has_plain_missing) return meaning(Meaning::missing);
     const std::string condition =
-        text.empty() ? "reply ~ \\A\\z" : "reply ~ " + printable(excerpt(text));
+        text.empty() ? "reply ~ \\A\\z" : "reply ~ " + printable(excerpt(response_.masked(text)));
     return unusable(
         "the reply " + shown() + " is not JSON" +
         (is_missing ? "; if the key is then missing, add `null-if: " + condition + '`' : ""));
@@ -230,9 +249,9 @@ class Reading {
   // None: the reply does not have it.
   std::optional<Datum> found() {
     if (!rules_.expression) {
-      const bool is_whole = !output_ || output_->kind == ReplyPart::Kind::whole;
-      if (is_whole && invocation_.wanted != Wanted::output) return response_.content;
-      if (is_whole && rules_.encoding > ValueEncoding::plain) return response_.content;
+      const bool is_raw =
+          invocation_.wanted == Wanted::value || rules_.encoding > ValueEncoding::plain;
+      if (is_whole() && is_raw) return response_.content;
       return reader_.find(output_.value_or(ReplyPart()));
     }
     const std::string text = reader_.text();
@@ -240,12 +259,14 @@ class Reading {
     const int count = rules_.expression->NumberOfCapturingGroups() == 0 ? 1 : 2;
     if (!rules_.expression->Match(text, 0, text.size(), re2::RE2::UNANCHORED, groups.data(), count))
       return std::nullopt;
-    return Datum::text(std::string(groups.at(static_cast<std::size_t>(count - 1))));
+    std::string value(groups.at(static_cast<std::size_t>(count - 1)));
+    if (value.ends_with('\r')) value.pop_back();  // of a line that ends with CRLF
+    return Datum::text(std::move(value));
   }
 
   // The error that the reply has in place of the output, in any object on the way to that.
   std::string error() {
-    if (!wants_member() && !response_.content.as_text().starts_with('{')) return {};
+    if (!wants_member() && !reader_.is_object()) return {};
     std::string out = error_in(reader_.document().value_or(Datum()));
     const std::string pointer = wants_member() ? output_->name : "";
     for (std::size_t at = 0; out.empty() && (at = pointer.find('/', at + 1)) != pointer.npos;)
@@ -256,15 +277,15 @@ class Reading {
 
   // For a reply without a value. None: it gives no reason for that.
   std::optional<Reply> reason_for_nothing() {
-    if (rules_.has_plain_missing && invocation_.intent == Intent::read)
-      return meaning(Meaning::missing);
+    const bool reads = invocation_.intent == Intent::read;
     std::string reason = error();
     if (reason.empty() && reader_.text().empty()) reason = response_.errors;
-    if (reason.empty()) return std::nullopt;
-    if (invocation_.intent == Intent::read && is_about_missing_key(reason))
+    if (reads && (reason.empty() ? rules_.has_plain_missing : is_about_missing_key(reason)))
       return meaning(Meaning::missing);
-    return Reply::inconclusive(
-        invocation_.intent, response_.why + ", with the error " + printable(excerpt(reason, "`")));
+    if (reason.empty()) return std::nullopt;
+    return Reply::inconclusive(invocation_.intent,
+                               response_.why + ", with the error " + shown(reason) +
+                                   (reads ? ", which no `null-if` matches" : ""));
   }
 
   Reply without_match() {
@@ -277,13 +298,12 @@ class Reading {
   Reply acknowledgement() {
     if (output_) {
       const Datum part = found().value_or(Datum());
-      if (part.is_nil() || part == Datum::boolean(false))
+      if (is_any_of(text_of(part), {"null", "false", "0", ""}))
         return Reply::inconclusive(invocation_.intent, no_match());
     } else if (invocation_.may_decline && reader_.find({}) == Datum::boolean(false)) {
       return meaning(Meaning::declined);
     } else if (has_effect(invocation_.intent) && protocol() != Protocol::redis &&
-               response_.content.as_text().starts_with('{') &&
-               reports_failure(reader_.document().value_or(Datum()))) {
+               reader_.is_object() && reports_failure(reader_.document().value_or(Datum()))) {
       return Reply::inconclusive(invocation_.intent,
                                  response_.why + ", with an error in the reply");
     }
@@ -303,13 +323,11 @@ class Reading {
     const std::optional<Datum> part = found();
     const bool is_structured = part && (part->is_map() || part->is_collection());
     std::string text = !part || part->is_nil() || is_structured ? "" : text_of(*part);
-    const bool is_whole =
-        !rules_.expression && (!output_ || output_->kind == ReplyPart::Kind::whole);
-    if (text.empty() || (is_whole && !error().empty())) {
+    if (text.empty() || (is_whole() && !error().empty())) {
       if (auto reason = reason_for_nothing()) return *std::move(reason);
       if (!part && !wants_member()) return without_match();
       // A file server that has lost the content of a key answers like this.
-      if (is_whole && protocol() != Protocol::command) return found_value("");
+      if (is_whole() && protocol() != Protocol::command) return found_value("");
       Reply out = meaning(Meaning::missing);
       // Many servers omit the member for a missing key. Whether the pointer is wrong instead shows
       // only in the run as a whole: see logged::InputSuspected.
@@ -319,8 +337,8 @@ class Reading {
     if (rules_.encoding != ValueEncoding::automatic) {
       if (auto plain = decode(text)) return found_value(*std::move(plain));
       if (seen_ != ValueEncoding::automatic) return found_value(text + " (not encoded)");
-      throw InputError("the value " + printable(excerpt(text, "`")) +
-                       " is not in the `encoding` of `" + rules_.name + '`');
+      throw InputError("the value " + shown(text) + " is not in the `encoding` of `" + rules_.name +
+                       '`');
     }
     // A server that encodes only some of its values has a bug, so the first value decides.
     if (seen_ == ValueEncoding::automatic) seen_ = encoding_of_written(text);
@@ -345,9 +363,11 @@ class Reading {
   Reply output() {
     if (response_.content.is_nil() && protocol() == Protocol::redis) return with_output({});
     std::optional<Datum> part = found();
-    const bool is_unset = part == Datum::text("") &&
-                          (response_.method != nullptr || protocol() == Protocol::command ||
-                           (rules_.has_plain_missing && invocation_.intent == Intent::read));
+    if (is_whole() && !invocation_.takes_any_output && !error().empty()) part = Datum::text("");
+    const bool is_unset =
+        part == Datum::text("") &&
+        (response_.method != nullptr || protocol() == Protocol::command || !error().empty() ||
+         (rules_.has_plain_missing && invocation_.intent == Intent::read));
     if (!part || is_unset || (part->is_nil() && wants_member())) {
       if (auto reason = reason_for_nothing()) return *std::move(reason);
       if (part || response_.method != nullptr) return with_output({});
@@ -417,6 +437,12 @@ std::string ReplyRules::add(Meaning meaning, std::string_view text, Protocol pro
 
 bool ReplyRules::has(Meaning meaning) const {
   return std::ranges::count(conditions, meaning, &Condition::meaning) != 0;
+}
+
+bool ReplyRules::names(ReplyPart::Kind kind) const {
+  return (output && output->kind == kind) ||
+         std::ranges::any_of(conditions,
+                             [kind](const Condition& each) { return each.part.kind == kind; });
 }
 
 bool ReplyRules::needs_content() const {

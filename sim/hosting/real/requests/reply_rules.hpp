@@ -36,7 +36,8 @@ struct Invocation {
   // The model's values are texts. Otherwise a text that is an integer, an array or an object in
   // JSON stands for that, because Redis and many HTTP servers return everything as text.
   bool has_texts = true;
-  bool may_decline = false;  // The reply `false` is the output, although none is wanted.
+  bool takes_any_output = false;  // even an object that reports an error
+  bool may_decline = false;       // The reply `false` is the output, although none is wanted.
 };
 
 struct ReplyRules {
@@ -55,6 +56,8 @@ struct ReplyRules {
   // Returns a clause if the condition is wrong.
   [[nodiscard]] std::string add(Meaning meaning, std::string_view condition, Protocol protocol);
   [[nodiscard]] bool has(Meaning meaning) const;
+  // Whether the output or a condition has such a part.
+  [[nodiscard]] bool names(ReplyPart::Kind kind) const;
   // Whether the content of a reply matters even if nothing is wanted.
   [[nodiscard]] bool needs_content() const;
 

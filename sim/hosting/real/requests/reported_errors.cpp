@@ -18,6 +18,13 @@ std::string error_in(const history::Datum& object) {
                                        "ok", "success", "no_error"}))
       return text;
   }
+  const auto is_false = [&object](std::string_view name) {
+    return object.find(name) != nullptr && *object.find(name) == history::Datum::boolean(false);
+  };
+  for (const std::string_view name : {"message", "msg", "reason"}) {
+    if (object.find(name) != nullptr && (is_false("ok") || is_false("success")))
+      return std::string(object.find(name)->as_text());
+  }
   return {};
 }
 
@@ -42,9 +49,9 @@ bool says_missing(std::string_view text, std::string_view key) {
   static const std::string kFiller =
       "(?:err|error|code|message|the|key|value|item|record|entry|document|object|data|is|was|do|"
       "does|for|with|in|store)*";
-  static const re2::RE2 kMissing(
-      "(?:" + kFiller + "(?:notfound|nosuch|no?texists?|missing|novalue|nil|null|deleted)" +
-      kFiller + ")+");
+  static const re2::RE2 kMissing("nil|null|(?:" + kFiller +
+                                 "(?:notfound|nosuch|no?texists?|missing|novalue|deleted)" +
+                                 kFiller + ")+");
   if (text.size() > kBytesMax) return false;
   std::string letters(text);
   // A key such as `k` may also be part of a word.

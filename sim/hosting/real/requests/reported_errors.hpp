@@ -8,8 +8,8 @@
 
 namespace rejoin::sim::real {
 
-// The member `error`, `errors` or `err` of an object, as text. Empty: there is none, or it says
-// that all is well.
+// The member `error`, `errors` or `err` of an object, or the message beside `"ok": false`. Empty:
+// there is none, or it says that all is well.
 [[nodiscard]] std::string error_in(const history::Datum& object);
 // Whether the reply to a write has an error or a flag such as `"ok": false`, and no sign of
 // success.

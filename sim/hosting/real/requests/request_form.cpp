@@ -161,7 +161,8 @@ tl::expected<std::unique_ptr<RequestForm>, std::string> RequestForm::parse(
   out.before_ = *std::move(before);
   out.token_ = first.token;
   if (const auto& text = first.token_default) {
-    out.token_default_ = history::parse_json(*text).value_or(history::Datum::text(*text));
+    out.token_default_ = history::parse_json(*text).value_or(
+        history::Datum::text(fill_template(*text, Syntax::raw, options.variables)));
     return form;
   }
   RequestSpec rest = request_form::without(spec, first.token);
@@ -175,7 +176,8 @@ tl::expected<std::unique_ptr<RequestForm>, std::string> RequestForm::parse(
 
 std::vector<std::string> RequestForm::placeholders() const {
   std::vector<std::string> out = placeholders_in(basis_.templates);
-  std::erase(out, token_);
+  std::erase_if(out,
+                [this](const std::string& name) { return name == token_ || is_variable(name); });
   return out;
 }
 
@@ -212,6 +214,7 @@ Placeholders RequestForm::values_of(const Invocation& invocation) const {
   out.insert(out.end(), {{"node", Datum::text(to_name(node))},
                          {"number", Datum::integer(node.value)},
                          {"address", Datum::text(ip_address_of(node))}});
+  std::ranges::copy(options().variables, std::back_inserter(out));
   return out;
 }
 
@@ -243,7 +246,7 @@ Reply reply_for(std::span<const Invocation> invocations, const Response& respons
     if (!out.why.empty() && whole.form->protocol() != Protocol::redis &&
         (whole.form->protocol() != Protocol::grpc || !response.is_error)) {
       out.body = request_form::beginning_of_body(
-          response.errors.empty() ? response.content.as_text() : response.errors);
+          response.masked(response.errors.empty() ? response.content.as_text() : response.errors));
     }
     return out;
   }

@@ -47,6 +47,7 @@ struct FormOptions {
   std::vector<std::string> auth{};  // Redis: the arguments of AUTH, which precedes each request
   bool has_tls = false;
   std::optional<S3Settings> s3{};
+  Placeholders variables{};               // the values of each {env:NAME}
   NodeId node{1};                         // for {node}, {number} and {address}
   const SystemOptions* system = nullptr;  // for the placeholders of commands, while parsing
 };
@@ -108,6 +109,8 @@ class RequestForm {
                                                 const Route& /*route*/) const {
     return {};
   }
+  // A command: as CommandExchange has it.
+  [[nodiscard]] virtual std::string command() const { return {}; }
   // S3: the request that creates the bucket, and the name of that.
   [[nodiscard]] virtual const RequestForm* bucket_creation() const { return nullptr; }
   [[nodiscard]] virtual std::string bucket() const { return {}; }
@@ -117,7 +120,7 @@ class RequestForm {
   [[nodiscard]] bool uses_tls() const { return basis_.options.has_tls; }
   [[nodiscard]] const std::string& name() const { return rules.name; }
 
-  // Those of common headers too, but not the token of `before`.
+  // Those of common headers too, but neither variables nor the token of `before`.
   [[nodiscard]] std::vector<std::string> placeholders() const;
   // The first placeholder, also of `before`, that is neither one of these nor the node's. Empty:
   // there is none.
@@ -130,6 +133,7 @@ class RequestForm {
   [[nodiscard]] Invocation with_token(Invocation invocation, history::Datum token) const;
 
   ReplyRules rules;
+  bool is_order = false;  // It is sent as a probe, but has an effect.
 
   // For the protocols' factories.
   struct Basis {

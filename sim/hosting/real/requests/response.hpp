@@ -7,8 +7,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -67,6 +69,13 @@ struct Response {
   const wire::ProtoMethod* method = nullptr;  // whose response the content is
   std::vector<Response> parts{};              // of a Redis transaction, for each command
   bool keeps_connection = false;
+  std::function<std::string(std::string_view)> mask{};  // hides secrets; it may be empty
+
+  // The beginning of a text of the server, for messages, which must not cut a secret in two.
+  [[nodiscard]] std::string masked(std::string_view text) const {
+    constexpr std::size_t kBytesMax = 16'384;
+    return mask ? mask(text.substr(0, kBytesMax)) : std::string(text.substr(0, kBytesMax));
+  }
 
   // The server certainly has not acted on the request.
   [[nodiscard]] static Response unsent(std::string why) {

@@ -7,6 +7,7 @@
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "model/text/strings.hpp"
+#include "sim/hosting/real/container/variables.hpp"
 #include "sim/hosting/real/machine_settings.hpp"
 
 namespace rejoin::sim::real {
@@ -45,11 +46,25 @@ tl::expected<FormOptions, std::string> form_options_of(const SystemOptions& opti
                   .s3 = options.requests.s3,
                   .node = self,
                   .system = &options};
+  for (const std::string& name : placeholders_in(request_texts(options))) {
+    if (!is_variable(name)) continue;
+    if (options.deployment.dotenv.empty())
+      return tl::unexpected('{' + name +
+                            "} has no value: name the file that defines it, as in `dotenv: .env`");
+    out.variables.push_back({.name = name,
+                             .value = history::Datum::text(with_dotenv('{' + name + '}', options)),
+                             .is_token = true});
+  }
+  if (out.s3) {
+    for (std::string* const text : {&out.s3->access_key, &out.s3->secret_key, &out.s3->region})
+      *text = with_dotenv(*text, options);
+  }
   auto headers = parse_headers(text_param(options, "headers"));
   if (!headers) return tl::unexpected("`headers` " + headers.error());
   out.headers = *std::move(headers);
   for (const char* const param : {"redis_user", "redis_password"}) {
-    if (!text_param(options, param).empty()) out.auth.push_back(text_param(options, param));
+    if (!text_param(options, param).empty())
+      out.auth.push_back(with_dotenv(text_param(options, param), options));
   }
   if (!out.auth.empty() && text_param(options, "redis_password").empty())
     return tl::unexpected(std::string("`redis-user` needs `redis-password`"));
@@ -83,6 +98,7 @@ class Parser {
     if (!form) return form;
     if (!spec.null_if.empty())
       reject(name, "cannot have `null-if`; for a reply that is a failure, write `refused-if`");
+    form->is_order = name == "leave";
     // The placeholders of common headers stay empty.
     if (name == "repaired" || name == "leave") {
       FormOptions bare = shared_;

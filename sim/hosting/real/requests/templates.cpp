@@ -84,7 +84,12 @@ Placeholders placeholders_of(const SystemRequest& request) {
 PlaceholderUse placeholder_at(std::string_view text) {
   if (!text.starts_with('{')) return {};
   // JSON has braces, too, and quotes behind them.
-  const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_", 1);
+  const auto ends_variable = [](char c) { return !is_alnum(c) && c != '_'; };
+  const std::size_t end =
+      is_variable(text.substr(1))
+          ? static_cast<std::size_t>(std::find_if(text.begin() + 5, text.end(), ends_variable) -
+                                     text.begin())
+          : text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_", 1);
   if (end == std::string_view::npos) return {};
   using Ending = std::pair<std::string_view, std::optional<ValueEncoding>>;
   for (const auto& [ending, encoding] :

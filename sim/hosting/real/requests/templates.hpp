@@ -27,12 +27,17 @@ struct Placeholder {
   std::string name;                               // without braces
   history::Datum value;                           // anything but a text is written as JSON
   ValueEncoding encoding = ValueEncoding::plain;  // unless the template has one: `{key:base64}`
-  bool is_token = false;  // It came from the server, which expects it unchanged in a header.
+  bool is_token = false;                          // The server expects it unchanged in a header.
 };
 using Placeholders = std::vector<Placeholder>;
 
 // `{key}` and `{value}` of a plain operation.
 [[nodiscard]] Placeholders placeholders_of(const SystemRequest& request);
+// `env:NAME`
+[[nodiscard]] inline bool is_variable(std::string_view name) {
+  return name.starts_with("env:");
+}
+
 // A placeholder in a template.
 struct PlaceholderUse {
   std::string_view name{};  // empty: there is none

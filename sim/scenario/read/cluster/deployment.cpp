@@ -116,7 +116,7 @@ std::string read_command(ReadContext& in, const Tree& value, std::string_view na
 
 // A setting that no placeholder names is a typing mistake, or an override that changes nothing.
 void check_settings(ReadContext& in) {
-  if (!in.problems.empty()) return;
+  if (!in.problems.empty() || in.references.settings.empty()) return;
   std::string templates;
   for (const SystemOptions* const system : systems_in(in.schedule.cluster)) {
     const SystemSpec* const spec = spec_of(*system);

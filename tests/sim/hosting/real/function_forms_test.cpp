@@ -97,6 +97,7 @@ TEST_CASE("integers that come back as text are integers, unless the model has te
   CHECK(get(http_reply(200, "05")) == R"(["05"])");
   CHECK(get(http_reply(200, R"({"1":["-2","x"]})")) == R"([{"1":[-2,"x"]}])");
   CHECK(get(http_reply(404)) == "[null]");
+  CHECK(get(http_reply(200, R"({"error":"no leader"})")) == "refused");
   CHECK(get(http_reply(500, "5")) == "refused");
   CHECK(Asked{"read: GET :80/{key}", "kv", kRead}(http_reply(200, "5")) == R"(["5"])");
   CHECK(Asked{kLists, "list-append", kRead}("*1\r\n" + bulk("5")) == "[[5]]");

@@ -160,6 +160,7 @@ TEST_CASE("each gRPC status and ending has the outcome that gRPC specifies") {
 
   const RequestSpec own{
       .refused_if = {"ABORTED", "/message ~ ^not leader"}, .unknown_if = {"9"}, .before = {}};
+  CHECK(outcome(own, Intent::write, grpc_status("OK")) == "ok");
   CHECK(outcome(own, Intent::write, grpc_status("ABORTED")) == "refused");
   CHECK(outcome(own, Intent::write, grpc_status("FAILED_PRECONDITION")) == "unknown");
   CHECK(outcome(own, Intent::write, wire::GrpcResult{.status = 14, .detail = "not leader"}) ==
@@ -257,8 +258,19 @@ TEST_CASE("an error within a 200 is neither a missing key nor an acknowledgement
   CHECK(read(R"({"result": "", "error": null})") == "absent");
   CHECK(read(R"({"result": "a", "result": "b", "errors": ["node-2 is down"]})") == "=b");
   CHECK(write(R"({"success": false})") == "unknown");
+  CHECK(read(R"({"success": false})") == "mismatch");
+  for (const char* const body : {R"({"error": "no lea)", R"( {"error": {"message": null}})",
+                                 R"("client-1/)", R"({"ok": false, "message": "no leader"})"}) {
+    CHECK_MESSAGE(read(body) == "refused", body);
+    CHECK_MESSAGE(read(body, "") == "refused", body);
+    CHECK_MESSAGE(write(body) == "unknown", body);
+  }
+  FormOptions lenient;
+  lenient.not_found.numbers.set(200);
+  CHECK(outcome(reading("/v"), Intent::read, http_reply(200, R"({"error": "no leader"})"),
+                lenient) == "refused");
   for (const char* const body :
-       {R"({"ok": true, "errors": ["node-2 is down"]})", R"({"errors": []})", "{"})
+       {R"({"ok": true, "errors": ["node-2 is down"]})", R"({"errors": []})", "{'ok': True}"})
     CHECK_MESSAGE(write(body) == "ok", body);
   for (const char* const text : {"not_found", "(nil)", "no such key: k", "key does not exist"})
     CHECK_MESSAGE(says_missing(text, "k"), text);
@@ -291,7 +303,26 @@ TEST_CASE("the most specific condition counts, and an error matches only those t
   check(503, R"({"code": 7})", "refused", "refused");
   check(200, R"({"ok": fal)", "refused", "unknown");
   check(200, "", "refused", "ok");
+  check(200, "OK", "refused", "ok");
+  check(200, "<p>", "refused", "unknown");
+  CHECK(outcome({.request = "GET :80/", .null_if = {"/error = gone"}, .before = {}}, Intent::read,
+                http_reply(200, kValue)) == '=' + kValue);
   CHECK(outcome(spec, Intent::read, http_reply(410, "", "x-state: gone\r\n")) == "absent");
+}
+
+TEST_CASE("a write with an output is acknowledged only by a reply that has it") {
+  for (const char* const output : {"reply", "/ok"}) {
+    const RequestSpec spec{.request = "PUT :80/", .output = output, .before = {}};
+    const auto body = [output](const std::string& part) {
+      return output[0] == '/' ? "{\"ok\":" + part + '}' : part;
+    };
+    CHECK(outcome(spec, Intent::write, http_reply(200, body("true"))) == "ok");
+    CHECK(outcome(spec, Intent::write, http_reply(204)) == "unknown");
+    for (const char* const part : {"false", "0", "null", ""})
+      CHECK_MESSAGE(outcome(spec, Intent::write, http_reply(200, body(part))) == "unknown", part);
+  }
+  CHECK(outcome({.request = "redis :1 SETNX k v", .output = "reply", .before = {}}, Intent::write,
+                ":0\r\n") == "refused");
 }
 
 TEST_CASE("a value is decoded as the request says, or as the first value shows") {
@@ -301,6 +332,7 @@ TEST_CASE("a value is decoded as the request says, or as the first value shows")
   CHECK(outcome(reading(""), Intent::read, http_reply(200, '"' + kValue + '"')) == '=' + kValue);
   CHECK(outcome(reading("<v>(.*)</v>"), Intent::read, http_reply(200, "<v>a</v>")) == "=a");
   CHECK(outcome(reading("header X-V"), Intent::read, http_reply(200, "", "x-v: a\r\n")) == "=a");
+  CHECK(outcome(reading("V: (.*)"), Intent::read, http_reply(200, "V: a\r\nW: b")) == "=a");
   RequestSpec spec = reading("");
   spec.encoding = ValueEncoding::plain;
   CHECK(outcome(spec, Intent::read, http_reply(200, base64)) == '=' + base64);
@@ -398,6 +430,9 @@ TEST_CASE("a field that cannot apply to a request is an input error") {
            {write("headers: { A: '{token}' }, before: 'GET :80/{kee}'"), "has {kee}"},
            {"read: { request: 'redis :1 GET {key}', headers: { A: b } }", "Redis has none"},
            {"read: { run: \"sh -c 'cat {key}'\" }", "script of a shell"},
+           {"read: { run: \"bash -o pipefail -ec -- 'cat {key}'\" }", "script of a shell"},
+           {"read: { run: 'sh get.sh -c {key}' }", "accepted"},
+           {"read: 'GET :80/{key}?{env:A}'", "dotenv"},
            {"read: { run: './absent {key}' }", "there is no"},
            {"read: { run: 'cat {kee}' }", "has no {key}"},
            {"read: 's3 :80 GET b/{key}'", "needs the keys"},
