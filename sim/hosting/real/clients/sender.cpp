@@ -150,7 +150,12 @@ void Sender::reflect(const Shared& attempt,
         Response failure = Response::unsent("gRPC reflection failed: " + outcome->error().why);
         failure.first_bytes = response.first_bytes;
         if (!outcome->error().is_lasting) return on_response(attempt, std::move(failure));
-        record(*attempt, failure);
+        // `init` asks other ports in the same run.
+        if (Capture<ReplyLog>::current() != nullptr) {
+          failure.is_complete = failure.is_error = true;
+          failure.code = "UNIMPLEMENTED";
+          return on_response(attempt, std::move(failure));
+        }
         throw InputError('`' + attempt->form().name() + "` needs the server's types, but " +
                          outcome->error().why +
                          ". Name its .proto files with `cluster.system.proto`");
