@@ -285,10 +285,11 @@ const bool kRegistered = Commands::add(
                 "three nodes, and a CI workflow that searches it for failures. Replace the store "
                 "with your own system. With --program, --node, --procfile or --compose, only a "
                 "scenario is written: `rejoin` runs your servers for a few seconds of virtual "
-                "time, reports what they do, and detects "
-                "their ports, their requests, a readiness check and the time to start. It tries "
-                "each request "
-                "that --set gives, and names those that are missing. It exits with 1 unless the "
+                "time, reports what they do, and detects their protocols, their requests, a "
+                "readiness check and the time to start. It reads OpenAPI documents, gRPC "
+                "reflection and Redis's COMMAND, and then guesses for up to ten processor seconds. "
+                "It tries each request that --try or --set gives, and names those that are "
+                "missing. It exits with 1 unless the "
                 "healthy nodes form a cluster and serve every kind of operation that the test "
                 "sends. Existing files are never overwritten.",
      .guide = "guides/own-code",
@@ -304,6 +305,8 @@ const bool kRegistered = Commands::add(
                    "Do that for a cluster that you start in several terminals."},
                   {"init --compose compose.yaml --replace kv=./kv",
                    "Do that for a Compose file, with a program in place of an image."},
+                  {"init --program ./server --try \"curl -X PUT localhost:8080/db/foo -d bar\"",
+                   "Derive the requests from a command of the server's README."},
                   {"init --strategy my-sync", "Create a sync strategy, and a comparison for it."},
                   {"init --example redis-cluster", "Start from the example of Redis Cluster."}},
      .exits = {{ExitStatus::as_expected, "The files were written."},

@@ -8,9 +8,11 @@
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/roles.hpp"
+#include "model/system.hpp"
 #include "model/text/strings.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/scaffold/certificate_date.hpp"
+#include "sim/app/scaffold/requests/request_text.hpp"
 #include "sim/os/image/image.hpp"
 
 namespace rejoin::app {
@@ -55,14 +57,12 @@ void choose_date(TrialRuns& trials, ClusterStart& out) {
 }
 
 // A local port beside those of the clients, as of a sidecar, is no reason.
-bool needs_shared_localhost(const TrialRuns& trials, const ClusterStart& start) {
-  const std::string requests = trials.given("read") + ' ' + trials.given("write") + ' ';
+bool needs_shared_localhost(const TrialRuns& trials, const ClusterStart& start,
+                            const std::set<std::uint16_t>& asked) {
   const auto is_open = [](const Port& port) { return !port.is_local && !port.is_datagram; };
   for (const auto& [id, node] : start.nodes) {
     const auto is_asked = [&](const Port& port) {
-      const std::string name = ':' + std::to_string(port.number);
-      return port.is_local && (requests.find(name + '/') != std::string::npos ||
-                               requests.find(name + ' ') != std::string::npos);
+      return port.is_local && asked.contains(port.number);
     };
     if (id.value <= trials.cluster().nodes && (std::ranges::none_of(node.life.ports, is_open) ||
                                                std::ranges::any_of(node.life.ports, is_asked)))
@@ -269,7 +269,8 @@ std::string ClusterStart::evidence_of(NodeId node) const {
   return out;
 }
 
-ClusterStart watch_start(TrialRuns& trials) {
+ClusterStart watch_start(TrialRuns& trials, std::set<std::uint16_t> asked) {
+  asked.insert({request_port(trials.given("read")), request_port(trials.given("write"))});
   ClusterStart out;
   cluster_start::choose_date(trials, out);
   // It is shared on trial, because a cluster that needs that would not come up otherwise.
@@ -291,7 +292,8 @@ ClusterStart watch_start(TrialRuns& trials) {
     return out;
   }
   const bool ports_differ = cluster_start::match_ports(trials, out);
-  if (chooses_localhost && !ports_differ && !cluster_start::needs_shared_localhost(trials, out)) {
+  if (chooses_localhost && !ports_differ &&
+      !cluster_start::needs_shared_localhost(trials, out, asked)) {
     trials.set_shared("localhost", "");
     out.shares_localhost = false;
   }

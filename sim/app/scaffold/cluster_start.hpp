@@ -36,8 +36,9 @@ struct ClusterStart {
   [[nodiscard]] std::string evidence_of(NodeId node) const;
 };
 
-// Sets `date`, `localhost` and the nodes' `ports` where the trials need them.
-[[nodiscard]] ClusterStart watch_start(TrialRuns& trials);
+// Sets `date`, `localhost` and the nodes' `ports` where the trials need them. Clients will use the
+// ports of `asked`, and those of the given requests.
+[[nodiscard]] ClusterStart watch_start(TrialRuns& trials, std::set<std::uint16_t> asked);
 // Updates what the nodes printed and tried with a run in which each gets a write.
 void watch_writes(const TrialRuns& trials, const SystemKeys& keys, ClusterStart& start);
 

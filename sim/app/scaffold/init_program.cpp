@@ -13,6 +13,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/scaffold/look_report.hpp"
 #include "sim/app/scaffold/new_files.hpp"
+#include "sim/app/scaffold/requests/examples.hpp"
 
 namespace rejoin::app {
 
@@ -28,6 +29,7 @@ struct Request {
   fs::path file{};
   PromisedConsistency consistency{};
   std::vector<sim::Override> overrides{};
+  std::vector<std::string> examples{};  // of --try
 };
 
 tl::expected<ImportedCluster, std::string> import_program(const std::string& command) {
@@ -80,6 +82,15 @@ ExitStatus run(Request request) {
     return fail_with(error_text("`" + request.file.string() + "` already exists",
                                 "remove it, or add the name of another directory to the command"));
   }
+  const auto names_address = [](const std::string& text) {
+    return text.find("{address}") != std::string::npos || text.find("{node}:") != std::string::npos;
+  };
+  const auto examples =
+      read_examples(request.examples, request.overrides,
+                    std::ranges::any_of(request.texts, names_address) ? "{address}" : "localhost");
+  if (!examples) return fail_with(error_text("--try: " + examples.error()));
+  request.overrides.insert(request.overrides.begin(), examples->settings.begin(),
+                           examples->settings.end());
   for (;;) {
     const auto imported = import_cluster(request);
     if (!imported) return fail_with(error_text(request.source + ": " + imported.error()));
@@ -89,22 +100,34 @@ ExitStatus run(Request request) {
     const auto write_untried = [&](const std::string& errors, const char* why) {
       const ExitStatus failure = fail_with(errors);
       if (request.source != "--compose") return failure;
-      return write_scenario(request, *trials, guess_at_program(*trials, imported->likely_port, why),
-                            imported->notes);
+      return write_scenario(
+          request, *trials,
+          guess_at_program(*trials, imported->likely_port, examples->choices, why),
+          imported->notes);
     };
     if (const auto& missing = trials->missing_images(); !missing.empty()) {
       const auto as_error = [](const std::string& why) { return error_text(why); };
       return write_untried(join(missing, "", as_error), "images are missing");
     }
-    ClusterStart start = [&trials] {
+    ClusterStart start = [&] {
       ProgressLine progress;
       progress.show("starting the nodes");
-      return watch_start(*trials);
+      return watch_start(*trials, examples->ports);
     }();
     if (learn_one_shot(*trials, *imported, start.finished, request)) continue;
     if (!start.error.empty()) return write_untried(start.error, "the cluster did not come up");
+    const std::vector<std::uint16_t> ports = start.client_ports(NodeId(1));
+    for (const std::uint16_t port : examples->ports) {
+      if (std::ranges::count(ports, port) != 0) continue;
+      return fail_with(error_text("--try: " + trials->title_of(NodeId(1)) +
+                                      " does not listen on port " + std::to_string(port),
+                                  "it listens on " + join_words(texts_of(ports, [](int each) {
+                                    return std::to_string(each);
+                                  }))));
+    }
     const bool is_eventual = request.consistency == PromisedConsistency::eventual;
-    const ProgramLook look = look_at_program(*trials, std::move(start), is_eventual);
+    const ProgramLook look =
+        look_at_program(*trials, std::move(start), examples->choices, is_eventual);
     return write_scenario(request, *trials, look, imported->notes);
   }
 }
@@ -171,6 +194,10 @@ Flags server_flags() {
       Flag{"--consistency", "MODEL",
            "For existing servers: the promise to check, linearizable or eventual", "linearizable"}
           .with_choices({"linearizable", "eventual"}),
+      Flag{"--try", "CURL_COMMAND",
+           "For existing servers: a write, a read or a delete as a curl command, from which to "
+           "derive the requests"}
+          .repeatable(),
       Flag{"--set", "PATH=VALUE",
            "For existing servers: a value of the scenario, such as cluster.nodes=5 or a request "
            "that cannot be detected"}
@@ -184,7 +211,8 @@ std::string server_source(Args& args) {
     if (out.empty() && args.has(flag)) out = flag;
   }
   if (out.empty())
-    args.forbid({"--consistency", "--set"}, "needs --program, --node, --procfile or --compose");
+    args.forbid({"--consistency", "--try", "--set"},
+                "needs --program, --node, --procfile or --compose");
   if (out != "--compose")
     args.forbid({"--image", "--replace", "--role", "--without"}, "needs --compose");
   return out;
@@ -202,7 +230,8 @@ Action read_server_flags(Args& args, const std::string& source) {
           .consistency = args.choice("--consistency") == "eventual"
                              ? PromisedConsistency::eventual
                              : PromisedConsistency::linearizable,
-          .overrides = read_overrides(args)});
+          .overrides = read_overrides(args),
+          .examples = args.all("--try")});
 }
 
 }  // namespace rejoin::app

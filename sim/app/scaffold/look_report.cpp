@@ -12,6 +12,7 @@
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/scaffold/requests/request_text.hpp"
 
 namespace rejoin::app {
 
@@ -33,14 +34,12 @@ std::string ports_text(const ProgramLook& look) {
     std::string text = std::to_string(port.number);
     if (port.is_datagram) {
       text += " (UDP)";
-    } else if (!look.protocols.contains(port.number)) {
+    } else if (!look.ports.contains(port.number)) {
       text += " (127.0.0.1 only)";
-    } else {
-      const Protocol protocol = look.protocols.at(port.number);
-      if (protocol == Protocol::http) text += " (HTTP)";
-      if (protocol == Protocol::redis) text += " (Redis)";
+    } else if (look.ports.at(port.number).is_known()) {
+      text += " (" + look.ports.at(port.number).names() + ')';
     }
-    out.push_back(std::move(text));
+    if (!is_any_of(text, out)) out.push_back(std::move(text));  // IPv4 and IPv6
   }
   return shortened(out);
 }
@@ -82,6 +81,23 @@ void add_trouble(const TrialRuns& trials, const ProgramLook& look, reports::Page
   page.blank();
 }
 
+std::string why_no_requests(const TrialRuns& trials, const ProgramLook& look) {
+  const PortLook& port = look.ports.at(look.likely_port());
+  const std::string name = "Port " + std::to_string(look.likely_port());
+  if (!port.tls_failure.empty())
+    return name + " speaks TLS, but no request got through: " + port.tls_failure + '.';
+  if (port.is_grpc && !port.has_grpc_types) return name + " speaks gRPC, but offers no reflection.";
+  if (port.is_grpc) return name + " speaks gRPC, but no pair of its methods stored a value.";
+  if (port.is_s3 && trials.given("s3").empty())
+    return name + " speaks S3, which needs cluster.system.s3.access-key and secret-key.";
+  return std::string(look.has_given_up
+                         ? "No request stored a value in the time that guessing may take."
+                         : "No common request stored a value.") +
+         (port.is_http
+              ? " Give the `curl` command of a write with --try, or the requests themselves."
+              : "");
+}
+
 void add_requests(const TrialRuns& trials, const ProgramLook& look, const ProgramScenario& scenario,
                   reports::Page& page) {
   reports::Table table{.columns = {{}, {}, {}}, .rows = {}};
@@ -92,10 +108,22 @@ void add_requests(const TrialRuns& trials, const ProgramLook& look, const Progra
         look.stores_values || key == "ready" || (key == "write" && look.failures.contains("read"));
     const char* const state = look.failures.contains(key) ? "FAILED"
                               : key == "notices-after"    ? (is_given ? "given" : "measured")
+                              : key == "tls" && is_given  ? "given"
                               : !is_given                 ? "found"
                               : is_tried                  ? "works"
                                                           : "not tried";
-    table.rows.push_back({{key}, {state}, {look.keys.at(key)}});
+    const sim::Tree value = tree_of_setting(look.keys.at(key));
+    if (!value.is_map() || key == "tls") {
+      table.rows.push_back({{key}, {state}, {look.keys.at(key)}});
+      continue;
+    }
+    for (const sim::Entry& each : value.entries) {
+      const bool is_first = &each == &value.entries.front();
+      const std::string text = request_field(look.keys.at(key), each.key);
+      table.rows.push_back({{is_first ? key : ""},
+                            {is_first ? state : ""},
+                            {each.key == "request" ? text : each.key + ": " + text}});
+    }
   }
   if (look.has_measured_copies)
     table.rows.push_back(
@@ -112,10 +140,7 @@ void add_requests(const TrialRuns& trials, const ProgramLook& look, const Progra
   }
   for (const auto& [key, how] : look.failures)
     page.paragraph('`' + key + "` failed: " + how, 0, 2, reports::Paint::warn);
-  if (!look.stores_values && look.failures.empty())
-    page.paragraph(look.has_given_up
-                       ? "No request stored a value in the time that guessing may take."
-                       : "No common request stored a value.");
+  if (!look.stores_values && look.failures.empty()) page.paragraph(why_no_requests(trials, look));
   if (!look.stores_values || !look.no_cluster.empty()) {
     add_trouble(trials, look, page);
   } else {

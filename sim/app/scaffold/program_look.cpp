@@ -1,8 +1,6 @@
 #include "sim/app/scaffold/program_look.hpp"
 
 #include <algorithm>
-#include <array>
-#include <string_view>
 
 #include "model/listing.hpp"
 #include "model/roles.hpp"
@@ -11,191 +9,61 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/scaffold/cluster_trials.hpp"
 #include "sim/app/scaffold/program_paths.hpp"
+#include "sim/app/scaffold/requests/probes.hpp"
+#include "sim/app/scaffold/requests/request_search.hpp"
 
 namespace rejoin::app {
 
 namespace {
 
-// `@` is the port. The plainest first; then those of known stores.
-struct UsualForms {
-  std::string_view write;
-  std::string_view read;
-};
-constexpr std::array<UsualForms, 17> kUsualForms = {{
-    {"PUT :@/{key} {value}", "GET :@/{key}"},
-    {"PUT :@/kv/{key} {value}", "GET :@/kv/{key}"},
-    {"POST :@/{key} {value}", "GET :@/{key}"},
-    {"POST :@/kv/{key} {value}", "GET :@/kv/{key}"},
-    {"PUT :@/keys/{key} {value}", "GET :@/keys/{key}"},
-    {"PUT :@/key/{key} {value}", "GET :@/key/{key}"},
-    {"PUT :@/v1/kv/{key} {value}", "GET :@/v1/kv/{key}?raw"},        // Consul
-    {"PUT :@/v2/keys/{key}?value={value}", "GET :@/v2/keys/{key}"},  // etcd 2
-    {R"(PUT :@/{key} {"value": "{value}"})", "GET :@/{key}"},
-    {R"(PUT :@/kv/{key} {"value": "{value}"})", "GET :@/kv/{key}"},
-    {R"(POST :@/kv {"key": "{key}", "value": "{value}"})", "GET :@/kv/{key}"},
-    {R"(POST :@/set {"key": "{key}", "value": "{value}"})", "GET :@/get?key={key}"},
-    {"POST :@/set?key={key}&value={value}", "GET :@/get?key={key}"},
-    {"GET :@/set?key={key}&value={value}", "GET :@/get?key={key}"},
-    {R"(POST :@/v1/put {"key": "{key}", "value": "{value}"})",
-     R"(POST :@/v1/get {"key": "{key}"})"},
-    {R"(POST :@/put {"key": "{key}", "value": "{value}"})", R"(POST :@/get {"key": "{key}"})"},
-    {R"(POST :@/set {"key": "{key}", "value": "{value}"})", R"(POST :@/get {"key": "{key}"})"},
-}};
-
-Protocol protocol_of(const TrialRuns& trials, std::uint16_t port) {
-  const std::string at = ":" + std::to_string(port);
-  const TrialRun run = trials.ask({{"write", "GET " + at + "/{key}?{value}"},
-                                   {"read", "redis " + at + " GET {key}"},
-                                   {"definitely-failed", "300..599"}},
-                                  "  - { label: http, write: key-1 }\n"
-                                  "  - { label: redis, after: 1s, read: key-1 }\n");
-  for (const Operation& each : run.record.history) {
-    const bool is_answered =
-        each.result != ResultKind::none && each.result != ResultKind::unavailable;
-    if (each.label == "redis" && is_answered) return Protocol::redis;
-    // Done or refused: an answer in HTTP, whatever it says.
-    if (each.label == "http" && each.result != ResultKind::none) return Protocol::http;
-  }
-  // An error of Redis, such as -NOAUTH, is an answer too.
-  return run.refusal.starts_with('-') ? Protocol::redis : Protocol::unknown;
-}
-
-// Pairs of `write` and `read`, the most likely first.
-std::vector<SystemKeys> usual_forms(const std::map<std::uint16_t, Protocol>& protocols,
-                                    const ProgramPaths& paths) {
-  std::vector<SystemKeys> out;
-  for (const Protocol wanted : {Protocol::redis, Protocol::http}) {
-    for (const auto& [port, protocol] : protocols) {
-      const auto add = [&out, number = std::to_string(port)](std::string_view write,
-                                                             std::string_view read) {
-        out.push_back({{"write", replaced(std::string(write), "@", number)},
-                       {"read", replaced(std::string(read), "@", number)}});
-      };
-      if (protocol != wanted) continue;
-      if (protocol == Protocol::redis) {
-        add("redis :@ SET {key} {value}", "redis :@ GET {key}");
-        continue;
-      }
-      for (const std::string& prefix : paths.prefixes) {
-        const std::string target = " :@" + prefix + "{key}";
-        add("PUT" + target + " {value}", "GET" + target);
-        add("POST" + target + " {value}", "GET" + target);
-        add("PUT" + target + R"( {"value": "{value}"})", "GET" + target);
-      }
-      for (const UsualForms& usual : kUsualForms) add(usual.write, usual.read);
-    }
-  }
-  return out;
-}
-
-bool has_client_program(const TrialRuns& trials) {
-  return !trials.given("client").empty() || !trials.given("driver").empty();
-}
-
-void find_write_and_read(const TrialRuns& trials, const ProgramPaths& paths, ProgramLook& look) {
-  const bool is_given = has_client_program(trials) ||
-                        (!trials.given("write").empty() && !trials.given("read").empty());
-  const SystemKeys known = look.keys;
-  std::set<SystemKeys> tried;
-  for (SystemKeys keys :
-       is_given ? std::vector<SystemKeys>(1) : usual_forms(look.protocols, paths)) {
-    for (const char* const key : {"write", "read", "value"}) {
-      if (!trials.given(key).empty()) keys[key] = trials.given(key);
-    }
-    keys["ready"] = known.contains("ready") ? known.at("ready") : "";
-    look.has_given_up = !tried.empty() && !trials.has_time_for(trials.last_seconds());
-    if (look.has_given_up) return;
-    if (!tried.insert(keys).second) continue;
-    const RequestFailures failures = try_write_and_read(trials, keys);
-    for (const auto& [key, how] : failures) {
-      // Redis has only one way to ask, so its reply is worth showing.
-      const bool is_expected =
-          is_given || !trials.given(key).empty() || keys["write"].starts_with("redis");
-      if (!look.stores_values && is_expected) look.failures[key] = how;
-    }
-    if (!failures.empty()) continue;
-    // A request that only creates keys is kept until a later one also overwrites them.
-    const std::string refusal = try_overwrites(trials, keys);
-    if (!refusal.empty() && look.stores_values) continue;
-    look.failures.erase("read");
-    look.failures.erase("write");
-    look.keys = keys;
-    look.stores_values = true;
-    if (refusal.empty()) return;
-    look.failures["write"] = refusal;
-  }
-}
-
-// `:8080`, of a request.
-std::string port_in(const std::string& request) {
-  const std::size_t at = std::min(request.find(':'), request.size());
-  return request.substr(at, request.find_first_of("/ ", at) - at);
-}
-
-// The request after which a key that was there is missing. Empty if there is none.
-std::string remove_of(const TrialRuns& trials, SystemKeys keys) {
-  const std::string read = keys["read"];
-  if (read.empty()) return {};
-  const std::string target = replaced(read.substr(read.find(':')), "?raw", "");
-  std::vector<std::string> usual = {"DELETE " + target};
-  for (const std::string verb : {"/delete", "/del", "/remove"}) {
-    if (target.find("/get") == std::string::npos) break;
-    if (keys["write"].find("/set") != std::string::npos) {
-      usual.push_back(
-          replaced(replaced(replaced(keys["write"], "/set", verb), "&value={value}", ""),
-                   R"(, "value": "{value}")", ""));
-    }
-    for (const std::string method : {"DELETE ", "POST "})
-      usual.push_back(method + replaced(target, "/get", verb));
-  }
-  if (read.starts_with("redis")) usual = {"redis " + port_in(read) + " DEL {key}"};
-  for (const std::string& each : usual) {
-    keys["remove"] = each;
-    if (try_remove(trials, keys).empty()) return each;
-  }
-  return {};
-}
-
-// A request for the port that clients probably use. It need not work.
-std::string stand_in(const TrialRuns& trials, const ProgramLook& look) {
-  const auto found = look.keys.find("read");
-  const std::string read = found == look.keys.end() ? trials.given("read") : found->second;
-  const std::uint16_t likely = look.likely_port();
-  const bool is_redis =
-      read.empty() ? look.protocols.at(likely) == Protocol::redis : read.starts_with("redis");
-  const std::string port = read.empty() ? ':' + std::to_string(likely) : port_in(read);
-  return is_redis ? "redis " + port + " SET {key} {value}" : "GET " + port + "/{key}?{value}";
+// Tries the `ready` of --set. A port is waited for only if there is a request, which need not work.
+std::string try_given_ready(const TrialRuns& trials, const ProgramLook& look) {
+  const std::string ready = trials.given("ready");
+  const std::uint16_t port = request_port(ready) == 0 ? look.likely_port() : request_port(ready);
+  const PortLook its = look.ports.contains(port) ? look.ports.at(port) : PortLook();
+  const std::string at = ':' + std::to_string(port);
+  return try_ready(trials,
+                   {{"ready", ready},
+                    {"tls", its.is_tls && trials.given("tls").empty() ? kAnyCertificate : ""},
+                    {"write", trials.has_client_program() ? ""
+                              : its.is_redis              ? "redis " + at + " SET {key} {value}"
+                                                          : "GET " + at + "/{key}?{value}"}});
 }
 
 // A request that succeeds on every node, where a made-up one does not. Otherwise the port.
 std::string ready_of(const TrialRuns& trials, const ProgramLook& look, const ProgramPaths& paths) {
-  const std::string write = stand_in(trials, look);
-  std::string port = port_in(write);
-  const auto succeeds = [](const Operation& each) { return each.result == ResultKind::value; };
-  // One run tries all names below a path, as the keys of reads.
-  std::map<std::string, std::vector<std::string>> names;
+  const std::uint16_t number = look.likely_port();
+  const PortLook& its = look.ports.at(number);
+  std::string port = ':' + std::to_string(number);
+  // Each has a made-up one beside it.
+  std::vector<std::pair<std::string, std::string>> requests;
   for (const std::string& path : paths.probes) {
-    const std::size_t slash = path.rfind('/') + 1;
-    names["GET " + port + path.substr(0, slash)].push_back(path.substr(slash));
+    if (its.is_http && !its.is_s3)
+      requests.emplace_back("GET " + port + path,
+                            "GET " + port + path.substr(0, path.rfind('/')) + "/no_such_request");
   }
-  if (write.starts_with("redis")) names = {{"redis " + port + ' ', {"PING"}}};
-  for (const auto& [prefix, keys] : names) {
-    if (!look.stores_values && !trials.has_time_for(trials.last_seconds())) break;
-    const std::string all = "[no_such_request, " + join(keys) + "]";
-    std::string steps;
-    for (NodeId node(1); node.value <= look.nodes; node = node.next())
-      steps += "  - { read: { keys: " + all + ", via: " + to_name(node) + " } }\n";
-    // A scenario may only read keys that it writes.
-    steps += "  - { write: " + all + " }\n";
-    std::vector<Operation> history =
-        trials.ask({{"write", write}, {"read", prefix + "{key}"}, {"not-found", "404"}}, steps)
-            .record.history;
-    std::erase_if(history, [](const Operation& each) { return each.kind != OperationKind::read; });
-    if (history.empty() || succeeds(history.front())) continue;
-    for (const std::string& key : keys) {
-      const auto is_fine = [&](const Operation& each) { return each.key != key || succeeds(each); };
-      if (std::ranges::all_of(history, is_fine)) return prefix + key;
+  if (its.is_redis) requests = {{"redis " + port + " PING", "redis " + port + " NO_SUCH_REQUEST"}};
+  const bool fits_tls = its.is_tls == (look.keys.contains("tls") || !trials.given("tls").empty());
+  if (requests.empty() || !fits_tls ||
+      (!look.stores_values && !trials.has_time_for(trials.last_seconds())))
+    return port;
+  Probes probes(trials, look.nodes);
+  std::map<std::string, Probes::Id> ids;
+  for (const auto& [request, control] : requests) {
+    for (const std::string& each : {control, request}) {
+      if (!ids.contains(each)) ids[each] = probes.add(each);
     }
+  }
+  SystemKeys keys = look.keys;
+  keys["ready"] = port;
+  probes.send(keys);
+  for (const auto& [request, control] : requests) {
+    const auto successes =
+        std::ranges::count_if(probes.replies(ids[request]),
+                              [](const auto& each) { return is_success(each, RequestKind::http); });
+    const bool is_redirected = probes.replies(ids[request]).size() != look.nodes;
+    if (successes == look.nodes && !is_redirected && probes.success(ids[control]) == nullptr)
+      return request;
   }
   return port;
 }
@@ -275,21 +143,40 @@ void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
 }
 
 // Each trial has only the requests that have worked so far.
-void find_requests(TrialRuns& trials, bool is_eventual, ProgramLook& out) {
+void find_requests(TrialRuns& trials, const RequestChoices& examples, bool is_eventual,
+                   ProgramLook& out) {
   const ProgramPaths paths = paths_of_program(main_program(trials.cluster().system));
-  const auto take_given = [&](const char* key, SystemKeys keys, const auto& trial) {
-    keys[key] = trials.given(key);
-    if (keys[key].empty()) return false;
-    const std::string failure = trial(trials, keys);
-    (failure.empty() ? out.keys : out.failures)[key] = failure.empty() ? keys[key] : failure;
-    return true;
-  };
-  const bool has_ready = take_given(
-      "ready", {{"write", has_client_program(trials) ? "" : stand_in(trials, out)}}, try_ready);
-  find_write_and_read(trials, paths, out);
-  if (!has_ready) out.keys["ready"] = ready_of(trials, out, paths);
+  const std::string ready = trials.given("ready");
+  if (!ready.empty()) {
+    const std::string failure = try_given_ready(trials, out);
+    (failure.empty() ? out.keys : out.failures)["ready"] = failure.empty() ? ready : failure;
+  }
+  if (examples.writes.empty() && !trials.has_client_program() &&
+      (trials.given("write").empty() || trials.given("read").empty()))
+    ask_for_descriptions(trials, out.ports);
+  FoundRequests found = find_write_and_read(
+      trials, out.ports, candidates_for(trials, out.ports, examples, paths), out.keys);
+  out.keys.merge(found.keys);
+  std::erase_if(out.keys, [](const auto& each) { return each.second.empty(); });
+  out.failures.merge(found.failures);
+  out.stores_values = found.stores_values;
+  out.has_given_up = found.has_given_up;
+  if (!out.stores_values && out.ports.at(out.likely_port()).is_tls && trials.given("tls").empty())
+    out.keys["tls"] = kAnyCertificate;
+  if (ready.empty()) out.keys["ready"] = ready_of(trials, out, paths);
   if (!out.stores_values) return;
-  if (!take_given("remove", out.keys, try_remove)) out.keys["remove"] = remove_of(trials, out.keys);
+  if (std::string how = find_remove(trials, found.removes, out.keys); !how.empty())
+    out.failures["remove"] = std::move(how);
+  if (!examples.removes.empty() && !out.keys.contains("remove") &&
+      !out.failures.contains("remove")) {
+    SystemKeys keys = out.keys;
+    keys["remove"] = examples.removes.front();
+    if (const std::string how = try_remove(trials, keys); how.empty()) {
+      out.keys = keys;
+    } else {
+      out.failures["remove"] = '`' + request_field(keys["remove"], "request") + "`: " + how;
+    }
+  }
   measure(trials, out);
   look_at_cluster(trials, is_eventual, out);
   if (out.keys.contains("owners") && trials.given("notices-after").empty()) {
@@ -300,7 +187,7 @@ void find_requests(TrialRuns& trials, bool is_eventual, ProgramLook& out) {
 
 void add_given(const TrialRuns& trials, ProgramLook& out) {
   for (const std::string& key : request_keys()) {
-    if (!trials.given(key).empty()) out.keys[key] = trials.given(key);
+    if (!trials.given(key).empty() && out.keys[key].empty()) out.keys[key] = trials.given(key);
   }
   std::erase_if(out.keys, [](const auto& each) { return each.second.empty(); });
 }
@@ -308,29 +195,27 @@ void add_given(const TrialRuns& trials, ProgramLook& out) {
 }  // namespace
 
 std::uint16_t ProgramLook::likely_port() const {
-  for (const auto& [port, protocol] : protocols) {
-    if (keys.contains("read") && port_in(keys.at("read")) == ':' + std::to_string(port))
-      return port;
-  }
-  for (const auto& [port, protocol] : protocols) {
-    if (protocol != Protocol::unknown) return port;
-  }
-  return protocols.begin()->first;
+  const std::uint16_t of_read = keys.contains("read") ? request_port(keys.at("read")) : 0;
+  const auto rank = [of_read](const auto& each) {
+    const PortLook& look = each.second;
+    return std::tuple(each.first == of_read,
+                      look.is_s3 || look.is_grpc || look.is_redis || look.is_tls, look.is_http);
+  };
+  return std::ranges::max_element(ports, {}, rank)->first;
 }
 
-ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, bool is_eventual) {
+ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, const RequestChoices& examples,
+                            bool is_eventual) {
   ProgramLook out{.nodes = trials.cluster().nodes, .start = std::move(start)};
   ProgressLine progress;
-  for (const std::uint16_t port : out.start.client_ports(NodeId(1))) {
-    progress.show("probing port " + std::to_string(port));
-    out.has_given_up = !out.protocols.empty() && !trials.has_time_for(trials.last_seconds());
-    out.protocols[port] = out.has_given_up ? Protocol::unknown : protocol_of(trials, port);
-  }
+  trials.start_guessing();
+  progress.show("probing ports");
+  out.ports = detect_protocols(trials, out.start.client_ports(NodeId(1)));
   progress.show("trying requests");
-  find_requests(trials, is_eventual, out);
+  find_requests(trials, examples, is_eventual, out);
   SystemKeys keys = out.keys;
   add_given(trials, out);
-  const bool can_write = out.keys.contains("write") || has_client_program(trials);
+  const bool can_write = out.keys.contains("write") || trials.has_client_program();
   if (can_write && (!out.no_cluster.empty() ||
                     (!out.stores_values && trials.has_time_for(trials.last_seconds())))) {
     if (!out.stores_values) keys["write"] = trials.given("write");
@@ -339,13 +224,16 @@ ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, bool is_event
   return out;
 }
 
-ProgramLook guess_at_program(const TrialRuns& trials, std::uint16_t port, std::string why) {
+ProgramLook guess_at_program(const TrialRuns& trials, std::uint16_t port,
+                             const RequestChoices& examples, std::string why) {
   constexpr std::uint16_t kUsualPort = 8080;
   constexpr std::uint16_t kRedisPort = 6379;
   ProgramLook out{.nodes = trials.cluster().nodes, .untried = std::move(why)};
-  out.protocols[port == 0 ? kUsualPort : port] =
-      port == kRedisPort ? Protocol::redis : Protocol::http;
-  if (!has_client_program(trials)) out.keys = usual_forms(out.protocols, {}).front();
+  out.ports[port == 0 ? kUsualPort : port] = {.is_tls = !trials.given("tls").empty(),
+                                              .is_http = port != kRedisPort,
+                                              .is_redis = port == kRedisPort};
+  if (const auto all = candidates_for(trials, out.ports, examples, {}); !all.empty())
+    out.keys = {{"write", all.front().write}, {"read", all.front().read}};
   add_given(trials, out);
   return out;
 }

@@ -13,18 +13,17 @@
 #include "model/time.hpp"
 #include "sim/app/scaffold/cluster_start.hpp"
 #include "sim/app/scaffold/request_trials.hpp"
+#include "sim/app/scaffold/requests/port_survey.hpp"
 
 namespace rejoin::app {
-
-enum class Protocol : std::uint8_t { unknown, http, redis };
 
 struct ProgramLook {
   std::uint32_t nodes = 1;  // of the store
   ClusterStart start{};
   std::string untried{};  // why nothing could be tried, as a clause; the requests are then guesses
-  std::map<std::uint16_t, Protocol> protocols{};  // of ports that clients reach
-  SystemKeys keys{};                              // that were given, found or measured
-  RequestFailures failures{};                     // of those that were given, and of overwrites
+  PortLooks ports{};      // that clients reach
+  SystemKeys keys{};      // that were given, found or measured
+  RequestFailures failures{};       // of those that were given, and of overwrites
   bool stores_values = false;       // `write` and `read` work, so the others could be tried
   bool has_given_up = false;        // on guessing the requests, for lack of time
   Duration start_time{};            // until the first write was acknowledged
@@ -41,15 +40,17 @@ struct ProgramLook {
   [[nodiscard]] bool is_testable() const {
     return stores_values && failures.empty() && no_cluster.empty();
   }
-  // The port of `read`, or else the first with a known protocol, or else the first one.
+  // The port of `read`, or else the one with the most telling protocol, or else the first one.
   [[nodiscard]] std::uint16_t likely_port() const;
 };
 
 // In the current folder, of a cluster that has come up. `is_eventual` says that the test has to
 // compare replicas, even without `cluster.replication`. The trials keep what was measured.
-[[nodiscard]] ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, bool is_eventual);
-// For a cluster that cannot be run: the requests of --set, or else plain ones for `port`.
+[[nodiscard]] ProgramLook look_at_program(TrialRuns& trials, ClusterStart start,
+                                          const RequestChoices& examples, bool is_eventual);
+// For a cluster that cannot be run: the requests of --set or `examples`, or else plain ones for
+// `port`.
 [[nodiscard]] ProgramLook guess_at_program(const TrialRuns& trials, std::uint16_t port,
-                                           std::string why);
+                                           const RequestChoices& examples, std::string why);
 
 }  // namespace rejoin::app

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
@@ -11,6 +12,7 @@
 #include "model/text/strings.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/app/scaffold/requests/request_text.hpp"
 #include "sim/scenario/read/nemesis/tolerances.hpp"
 #include "sim/scenario/read/print.hpp"
 
@@ -93,7 +95,9 @@ class Author {
   void block(std::size_t depth, const std::string& key, const sim::Tree& value) {
     constexpr std::size_t kWidthMax = 70;
     const bool is_nested = key == "roles" || key == "per-node";
-    if (!value.is_map() || (!is_nested && yaml_of(value).size() <= kWidthMax))
+    // Quotes within quotes are hard to read.
+    if (!value.is_map() || (!is_nested && yaml_of(value).size() <= kWidthMax &&
+                            yaml_of(value).find('\\') == std::string::npos))
       return line(depth, key, value);
     out_.text += std::string(2 * depth, ' ') + yaml_of(sim::make_scalar(key)) + ":\n";
     for (const sim::Entry& each : value.entries) block(depth + 1, each.key, each.value);
@@ -121,20 +125,64 @@ class Author {
     if (variants->entries.empty()) store.erase("per-node");
   }
 
+  // With `@` for the port.
+  [[nodiscard]] std::array<std::string, 3> example_requests(const PortLook& port) const {
+    RequestKind kind = has("read") ? request_kind(look_.keys.at("read")) : RequestKind::none;
+    if (kind == RequestKind::none) {
+      kind = port.is_redis  ? RequestKind::redis
+             : port.is_s3   ? RequestKind::s3
+             : port.is_grpc ? RequestKind::grpc
+                            : RequestKind::http;
+    }
+    if (kind == RequestKind::redis)
+      return {"redis :@ GET {key}", "redis :@ SET {key} {value}", "redis :@ DEL {key}"};
+    if (kind == RequestKind::s3)
+      return {"s3 :@ GET rejoin/{key}", "s3 :@ PUT rejoin/{key}", "s3 :@ DELETE rejoin/{key}"};
+    if (kind == RequestKind::grpc) {
+      return {R"(grpc :@ SERVICE/Get {"key": {key}})",
+              R"(grpc :@ SERVICE/Put {"key": {key}, "value": {value}})",
+              R"(grpc :@ SERVICE/Delete {"key": {key}})"};
+    }
+    if (kind == RequestKind::command) {
+      return {R"({ run: "./client get {key}" })", R"({ run: "./client put {key} {value}" })",
+              R"({ run: "./client delete {key}" })"};
+    }
+    const std::string target = port.is_tls ? " :@/PATH/{key}" : " :@/{key}";
+    return {"GET" + target, "PUT" + target + " {value}", "DELETE" + target};
+  }
+
+  // With that setting, `init` would probably find the requests itself. Returns whether there is
+  // one.
+  bool find_missing_setting(const PortLook& port) {
+    if (look_.stores_values || !look_.untried.empty()) return false;
+    if (!port.tls_failure.empty() && request_field(trials_.given("tls"), "cert").empty()) {
+      out_.missing.push_back(
+          {"tls", "{ ca: ca.crt, cert: client.crt, key: client.key }",
+           "clients have no certificate (`tls.cert`), which the server may demand"});
+    } else if (port.is_grpc && !port.has_grpc_types && trials_.given("proto").empty()) {
+      out_.missing.push_back({"proto", "api/service.proto", "the server's methods are unknown"});
+    } else if (port.is_s3 && trials_.given("s3").empty()) {
+      out_.missing.push_back(
+          {"s3", "{ access-key: KEY, secret-key: SECRET }", "requests cannot be signed"});
+    }
+    return !out_.missing.empty() || !port.tls_failure.empty();
+  }
+
   void find_missing() {
-    const std::uint16_t port = look_.likely_port();
-    const bool is_redis = look_.protocols.at(port) == Protocol::redis;
-    const auto need = [&](const char* key, const char* example, const char* consequence) {
+    const std::uint16_t number = look_.likely_port();
+    const PortLook& port = look_.ports.at(number);
+    if (find_missing_setting(port)) return;
+    const auto need = [&](const char* key, const std::string& example, const char* consequence) {
       if (!has(key))
-        out_.missing.push_back({key, replaced(example, "@", std::to_string(port)), consequence});
+        out_.missing.push_back({key, replaced(example, "@", std::to_string(number)), consequence});
     };
-    if (trials_.given("client").empty() && trials_.given("driver").empty()) {
-      need("read", is_redis ? "redis :@ GET {key}" : "GET :@/{key}", "the test cannot run");
-      need("write", is_redis ? "redis :@ SET {key} {value}" : "PUT :@/{key} {value}",
-           "the test cannot run");
-      need("remove", is_redis ? "redis :@ DEL {key}" : "DELETE :@/{key}", "deletes are not tested");
+    if (!trials_.has_client_program()) {
+      const auto [read, write, remove] = example_requests(port);
+      need("read", read, "the test cannot run");
+      need("write", write, "the test cannot run");
+      need("remove", remove, "deletes are not tested");
       if (look_.nodes > 1 && is_eventual_)
-        need("direct-read", "GET :@/local/{key}",
+        need("direct-read", read.starts_with("GET") ? "GET :@/local/{key}" : read,
              look_.uncomparable.empty()
                  ? "copies are compared only at the end of a run, with the nodes cut off"
                  : "copies cannot be compared");
@@ -198,11 +246,11 @@ class Author {
     for (const std::string& key : request_keys()) {
       if (look_.failures.contains(key))
         out_.text += comment + "FAILED: " + printable(look_.failures.at(key)) + '\n';
-      if (has(key)) line(depth, key, by_default(store, key, sim::make_scalar(look_.keys.at(key))));
+      if (has(key)) block(depth, key, tree_of_setting(look_.keys.at(key)));
     }
     for (const MissingKey& each : out_.missing) {
       out_.text += fmt::format("{3}MISSING: without `{0}`, {1}.\n{3}{0}: {2}\n", each.key,
-                               each.consequence, yaml_of(sim::make_scalar(each.example)), comment);
+                               each.consequence, yaml_of(tree_of_setting(each.example)), comment);
     }
   }
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "model/excerpt.hpp"
 #include "model/listing.hpp"
@@ -11,7 +10,7 @@
 #include "model/system.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/scaffold/cluster_trials.hpp"
-#include "sim/hosting/deep_json.hpp"
+#include "sim/app/scaffold/requests/request_search.hpp"
 
 namespace rejoin::app {
 
@@ -31,38 +30,24 @@ std::string first_writes() {
   return several("write", "write", "0s");
 }
 
-// The JSON pointer to a written value, which is empty if that is the whole answer.
-std::optional<std::string> place_of_value(const std::string& answer, const RunRecord& record) {
-  const auto is_written = [&record](const std::string& value) {
-    return std::ranges::any_of(record.history, [&value](const Operation& each) {
-      return each.kind == OperationKind::write && each.value == value;
-    });
-  };
-  if (is_written(answer)) return "";
-  sim::reject_deep_json(answer, "the server");
-  const auto json = nlohmann::json::parse(answer, nullptr, false);
-  if (!json.is_structured()) return std::nullopt;
-  const auto all = json.flatten();
-  for (const auto& item : all.items()) {
-    if (item.value().is_string() && is_written(item.value().get<std::string>())) return item.key();
-  }
-  return std::nullopt;
-}
-
-// Empty if a read has returned a written value. `place` is then where it was in the answer.
-std::string read_failure(const TrialRun& run, std::string& place) {
+// Empty if a read has returned a written value.
+std::string read_failure(const TrialRun& run) {
   std::string out = run.failure();
   for (const Operation& each : run.record.history) {
     if (each.result == ResultKind::not_found)
       out = "it answered NOT FOUND for a key that had just been written";
     if (each.result != ResultKind::value) continue;
-    const std::optional<std::string> found = place_of_value(each.value, run.record);
-    place = found.value_or("");
-    if (found) return {};
-    out = "it answered " + printable(excerpt(each.value, "`")) +
-          ", which does not contain the written value";
+    const auto wrote_it = [&each](const Operation& other) {
+      return other.kind == OperationKind::write && other.value == each.value;
+    };
+    if (std::ranges::any_of(run.record.history, wrote_it)) return {};
+    out = "it answered " + printable(excerpt(each.value, "`")) + ", which is not the written value";
   }
   return run.record.violations.empty() ? out : run.record.violations.front().says;
+}
+
+bool has_overwritten(const TrialRun& run) {
+  return std::ranges::count(run.record.history, ResultKind::ok, &Operation::result) > 1;
 }
 
 std::string verdict_failure(const TrialRun& run) {
@@ -75,9 +60,7 @@ std::string try_direct_read(const TrialRuns& trials, const SystemKeys& keys) {
   std::string steps = first_writes() + "  - { after: 2s, wait: true }\n";
   for (NodeId node(1); node.value <= trials.cluster().nodes; node = node.next())
     steps += "  - { read: { key: key-1, direct: true, via: " + to_name(node) + " } }\n";
-  std::string place;
-  const std::string failure = read_failure(trials.ask(keys, steps), place);
-  if (!place.empty()) return "its value is at " + place + ", but that of `read` is the whole reply";
+  const std::string failure = read_failure(trials.ask(keys, steps));
   if (!failure.empty() || trials.cluster().nodes == 1) return failure;
   const std::string forwarded = find_forwarded_read(trials, keys);
   return forwarded.empty() ? "" : "it does not show a node's own copy, because " + forwarded;
@@ -93,7 +76,7 @@ std::string try_ownership(const TrialRuns& trials, const SystemKeys& keys) {
 
 // A stale read here would be a bug for the search to report, and no mistake in the flags.
 std::string try_repaired(const TrialRuns& trials, const SystemKeys& keys) {
-  const std::string& request = trials.cluster().system.sharding.repaired.request.request;
+  const bool is_request = !trials.cluster().system.sharding.repaired.request.empty();
   const TrialRun run =
       trials.ask(keys, first_writes() +
                            "  - { stop: node-1, for: 1s }\ncheck: [no-stale-read-after-repair]\n");
@@ -102,8 +85,8 @@ std::string try_repaired(const TrialRuns& trials, const SystemKeys& keys) {
   if (warning == nullptr) warning = run.diagnosis("repair-not-logged");
   if (warning == nullptr) return run.error;
   SystemKeys as_probe = keys;
-  as_probe["ready"] = request;
-  const std::string reply = request.empty() ? "" : try_ready(trials, as_probe);
+  as_probe["ready"] = keys.at("repaired");
+  const std::string reply = is_request ? try_ready(trials, as_probe) : "";
   return warning->says + (reply.empty() ? "" : ": " + reply);
 }
 
@@ -114,31 +97,6 @@ std::string try_leave(const TrialRuns& trials, const SystemKeys& keys) {
                                               ", timeout: 1m } }\ncheck: [programs-behave]\n"));
 }
 
-}  // namespace
-}  // namespace request_trials
-
-RequestFailures try_write_and_read(const TrialRuns& trials, SystemKeys& keys) {
-  const std::string writes = request_trials::first_writes();
-  const TrialRun run = trials.ask(keys, writes + request_trials::several("read", "read", "1s"));
-  if (!run.has("write", ResultKind::ok)) {
-    // The reads would hide the client's note on the writes.
-    const bool is_shown = !trials.given("write").empty() || keys["write"].starts_with("redis");
-    std::string failure = (is_shown ? trials.ask(keys, writes) : run).failure();
-    if (failure.starts_with("-NOAUTH"))
-      failure += " Give the password with --set cluster.system.redis-password='\"{env:NAME}\"'.";
-    return {{"write", failure}};
-  }
-  std::string place;
-  const std::string failure = request_trials::read_failure(run, place);
-  if (!failure.empty()) return {{"read", failure}};
-  if (keys["value"].empty()) keys["value"] = place;
-  if (keys["value"].find("key-1") != std::string::npos) {
-    return {{"read", "its value is at " + keys["value"] +
-                         ", which depends on the key; only a `driver` can read such replies"}};
-  }
-  return {};
-}
-
 std::string try_overwrites(const TrialRuns& trials, const SystemKeys& keys) {
   // Enough for a cluster in which only one node accepts them.
   constexpr int kWritesPerNode = 20;
@@ -147,9 +105,28 @@ std::string try_overwrites(const TrialRuns& trials, const SystemKeys& keys) {
       keys, fmt::format("  - {{ workload: {{ keys: key-1, operations: {}, think: 5ms, mix: {{ "
                         "write: 100% }} }} }}\n",
                         writes));
-  if (std::ranges::count(run.record.history, ResultKind::ok, &Operation::result) > 1) return {};
+  if (has_overwritten(run)) return {};
   return fmt::format("it created a key, but none of {} overwrites succeeded: {}", writes - 1,
                      run.failure());
+}
+
+}  // namespace
+}  // namespace request_trials
+
+RequestFailures try_write_and_read(const TrialRuns& trials, const SystemKeys& keys,
+                                   std::string& refusal) {
+  using namespace request_trials;
+  const TrialRun run = trials.ask(keys, first_writes() + several("read", "read", "1s"));
+  if (!run.has("write", ResultKind::ok)) {
+    // The reads would hide the client's note on the writes.
+    std::string failure = trials.ask(keys, first_writes()).failure();
+    if (failure.starts_with("-NOAUTH"))
+      failure += " Give the password with --set cluster.system.redis-password='\"{env:NAME}\"'.";
+    return {{"write", failure}};
+  }
+  if (std::string failure = read_failure(run); !failure.empty()) return {{"read", failure}};
+  refusal = has_overwritten(run) ? "" : try_overwrites(trials, keys);
+  return {};
 }
 
 std::string try_remove(const TrialRuns& trials, const SystemKeys& keys) {
@@ -187,7 +164,8 @@ std::string try_given(const TrialRuns& trials, const std::string& key, SystemKey
                                             {"leave", request_trials::try_leave},
                                             {"repaired", request_trials::try_repaired}};
   if (trials.given(key).empty()) return {};
-  keys[key] = trials.given(key);
+  const bool is_read = key == "direct-read";
+  keys[key] = is_read ? with_reply_rules(trials, keys, trials.given(key)) : trials.given(key);
   std::string failure = all.at(key)(trials, keys);
   if (!failure.empty()) keys.erase(key);
   return failure;

@@ -1,4 +1,5 @@
-// Tries the requests of a program, each in a run of its own without other faults.
+// Tries the requests of a program as a test sends them, each in a run of its own without other
+// faults.
 #pragma once
 
 #include <map>
@@ -12,10 +13,10 @@ namespace rejoin::app {
 // How each request failed, as a clause, by its key.
 using RequestFailures = std::map<std::string, std::string>;
 
-// Tries `write` and `read`. Sets `value` if the value is only a part of the reply.
-[[nodiscard]] RequestFailures try_write_and_read(const TrialRuns& trials, SystemKeys& keys);
+// `refusal` says why the write cannot overwrite a key, although it has created one.
+[[nodiscard]] RequestFailures try_write_and_read(const TrialRuns& trials, const SystemKeys& keys,
+                                                 std::string& refusal);
 // These return an empty text if the request works. `write` and `read` must work.
-[[nodiscard]] std::string try_overwrites(const TrialRuns& trials, const SystemKeys& keys);
 [[nodiscard]] std::string try_remove(const TrialRuns& trials, const SystemKeys& keys);
 [[nodiscard]] std::string try_ready(const TrialRuns& trials, const SystemKeys& keys);
 

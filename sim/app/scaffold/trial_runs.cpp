@@ -9,6 +9,7 @@
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/scaffold/requests/request_text.hpp"
 #include "sim/hosting/exit_diagnosis.hpp"
 #include "sim/os/image/image.hpp"
 #include "sim/os/subprocess.hpp"
@@ -102,8 +103,8 @@ std::vector<sim::Override> aimed_at_roles(const std::vector<sim::Override>& over
                                           const sim::Tree& cluster) {
   constexpr std::string_view kSystem = "cluster.system.";
   constexpr std::array kOfClients = {
-      "headers", "acknowledged", "not-found", "definitely-failed", "functions",     "driver",
-      "client",  "leader",       "retries",   "redis-user",        "redis-password"};
+      "headers", "acknowledged", "not-found",  "definitely-failed", "functions", "driver", "client",
+      "leader",  "retries",      "redis-user", "redis-password",    "s3",        "proto"};
   const sim::Tree* const roles = cluster.find("roles");
   std::vector<sim::Override> out;
   for (const sim::Override& each : overrides) {
@@ -130,19 +131,60 @@ void find_missing_images(const sim::Tree& tree, std::set<std::string>& out) {
   }
 }
 
-sim::Tree quoted_text(const std::string& text) {
-  sim::Tree out = sim::make_scalar(text);
-  out.quoted = true;
-  return out;
+// The scenario rejects a setting that none of its requests uses.
+void erase_unused_settings(sim::Tree& system) {
+  std::vector<std::string> requests;
+  for (const sim::Entry& each : system.entries) {
+    const std::string key = sim::written_name(each.key);
+    const auto add = [&requests](const sim::Tree& value) {
+      requests.push_back(value.is_scalar() ? value.text : sim::print_flow(value));
+      requests.push_back(request_field(requests.back(), "before"));
+    };
+    if (key == "leader" || (key != "tls" && is_any_of(key, request_keys()))) add(each.value);
+    if (key != "functions") continue;
+    for (const sim::Entry& function : each.value.entries) add(function.value);
+  }
+  std::set<std::string> used;
+  for (const std::string& each : requests) {
+    const RequestKind kind = request_kind(each);
+    if (kind == RequestKind::none || kind == RequestKind::command) continue;
+    if (request_field(each, "tls") != "false") used.insert("tls");
+    if (kind == RequestKind::redis) used.insert({"redis-user", "redis-password"});
+    if (kind != RequestKind::redis) used.insert("headers");
+    if (kind == RequestKind::grpc) used.insert("proto");
+    if (kind == RequestKind::s3) used.insert("s3");
+  }
+  for (const char* const key : {"tls", "redis-user", "redis-password", "headers", "proto", "s3"}) {
+    if (!used.contains(key)) system.erase(key);
+  }
+  // The statuses are for the protocol of these, and probes may speak any.
+  if (system.find("read") != nullptr && system.find("write") != nullptr) return;
+  for (const char* const key : {"acknowledged", "not-found", "definitely-failed"})
+    system.erase(key);
+}
+
+// Stand-ins for the requests that have yet to be found let the whole test check the flags first.
+void add_stand_ins(const TrialRuns& trials, sim::Tree& store) {
+  const auto is_given = [&trials](const char* key) { return !trials.given(key).empty(); };
+  if (is_given("driver") || (is_given("read") && is_given("write"))) return;
+  const bool is_s3 = is_given("s3");
+  if (!is_given("read")) {
+    store.set("read", sim::make_scalar(is_s3                        ? "s3 :80 GET bucket/{key}"
+                                       : is_given("redis-password") ? "redis :80 GET {key}"
+                                                                    : "GET :80/{key}"));
+  }
+  if (!is_given("write")) store.set("write", sim::make_scalar("PUT :80/{key} {value}"));
+  if (is_given("proto") && !is_given("ready"))
+    store.set("ready", sim::make_scalar("grpc :80 list"));
 }
 
 }  // namespace
 }  // namespace trial_runs
 
 const std::vector<std::string>& request_keys() {
-  static const std::vector<std::string> all = {"ready",    "read",        "write",        "remove",
-                                               "value",    "direct-read", "not-owner",    "owners",
-                                               "repaired", "leave",       "notices-after"};
+  static const std::vector<std::string> all = {
+      "tls",         "ready",     "read",   "write",    "remove", "value",
+      "direct-read", "not-owner", "owners", "repaired", "leave",  "notices-after"};
   return all;
 }
 
@@ -199,14 +241,8 @@ tl::expected<TrialRuns, std::string> TrialRuns::of(const std::string& flag,
   }
   trial_runs::find_missing_images(*out.file_.find("cluster"), out.missing_images_);
 
-  // Stand-ins for the requests that have yet to be found let the whole test check the flags first.
   sim::Tree cluster = imported.cluster;
-  if (out.given("driver").empty()) {
-    const bool is_redis = !out.given("redis-password").empty();
-    store_in(cluster).set("read",
-                          sim::make_scalar(is_redis ? "redis :80 GET {key}" : "GET :80/{key}"));
-    store_in(cluster).set("write", sim::make_scalar("PUT :80/{key} {value}"));
-  }
+  trial_runs::add_stand_ins(out, store_in(cluster));
   const auto schedule = trial_runs::schedule_of(
       text_of(cluster) + "extends: builtin:servers/eventual.yaml\n", changes);
   if (!schedule) {
@@ -249,11 +285,17 @@ void TrialRuns::set_port(NodeId node, std::uint16_t port, std::uint16_t own) {
     ports.set(std::to_string(port), sim::make_scalar(std::to_string(own)));
 }
 
+void TrialRuns::start_guessing() {
+  constexpr double kGuessingSecondsMax = 10;
+  deadline_seconds_ = os::processor_seconds() + kGuessingSecondsMax;
+}
+
 bool TrialRuns::has_time_for(double seconds) const {
-  // This leaves a few seconds of twenty for the report.
-  constexpr double kSearchSecondsMax = 16;
-  return !first_run_end_ ||
-         os::processor_seconds() + seconds - *first_run_end_ <= kSearchSecondsMax;
+  return !deadline_seconds_ || os::processor_seconds() + seconds <= *deadline_seconds_;
+}
+
+bool TrialRuns::has_client_program() const {
+  return !given("client").empty() || !given("driver").empty();
 }
 
 void TrialRuns::set_copies(std::uint32_t copies) {
@@ -272,20 +314,12 @@ TrialRun TrialRuns::run(const SystemKeys& keys, const std::string& rest) const {
   sim::Tree cluster = *file_.find("cluster");
   sim::Tree& system = store_in(cluster);
   for (const std::string& key : request_keys()) {
-    if (!keys.contains(key) || keys.at(key).empty()) system.erase(key);
+    if (key != "tls" && (!keys.contains(key) || keys.at(key).empty())) system.erase(key);
   }
-  bool has_http = false;
   for (const auto& [key, text] : keys) {
-    if (!text.empty() && text != given(key)) system.set(key, trial_runs::quoted_text(text));
-    has_http = has_http || (sim::is_request(text) && !text.starts_with("redis"));
+    if (!text.empty() && text != given(key)) system.set(key, tree_of_setting(text));
   }
-  for (const char* const key : {"headers", "acknowledged", "not-found", "definitely-failed"}) {
-    if (!has_http) system.erase(key);
-  }
-  const auto is_redis = [](const auto& each) { return each.second.starts_with("redis"); };
-  for (const char* const key : {"redis-user", "redis-password"}) {
-    if (std::ranges::none_of(keys, is_redis)) system.erase(key);
-  }
+  trial_runs::erase_unused_settings(system);
   if (given("listens-within").empty())
     system.set("listens-within", sim::make_scalar(to_text(std::max<Duration>(1min, 2 * started))));
   const bool has_check = rest.find("\ncheck:") != std::string::npos;
@@ -304,7 +338,8 @@ TrialRun TrialRuns::run(const SystemKeys& keys, const std::string& rest) const {
     out.error = error.what();
   }
   last_seconds_ = os::processor_seconds() - before;
-  if (!first_run_end_) first_run_end_ = before + last_seconds_;
+  constexpr double kWaitingSecondsMax = 16;
+  if (!deadline_seconds_) deadline_seconds_ = before + last_seconds_ + kWaitingSecondsMax;
   return out;
 }
 

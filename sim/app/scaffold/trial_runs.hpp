@@ -15,7 +15,8 @@
 
 namespace rejoin::app {
 
-// Keys of the store with their texts. An empty text leaves the key out.
+// Keys of the store with their texts, in YAML's flow style for maps and lists. An empty text leaves
+// the key out.
 using SystemKeys = std::map<std::string, std::string>;
 
 struct TrialRun {
@@ -63,13 +64,18 @@ class TrialRuns {
   // A key of the store as the deployment or --set gives it, or an empty text.
   [[nodiscard]] std::string given(std::string_view key) const;
 
-  // Of the requests, the run has only `keys`. `rest` is the YAML after `timeline:`.
+  [[nodiscard]] bool has_client_program() const;
+
+  // Of the requests, the run has only `keys`, and only the settings that they use. `rest` is the
+  // YAML after `timeline:`.
   [[nodiscard]] TrialRun run(const SystemKeys& keys, const std::string& rest) const;
   // The same, once the program has had time to start.
   [[nodiscard]] TrialRun ask(const SystemKeys& keys, const std::string& rest) const;
 
-  // The search for a system's start and for its requests may take only a little more processor time
-  // than the first run. Says whether `seconds` more fit in.
+  // Waiting for a system's start may take only a little more processor time than the first run.
+  // Guessing its requests has a budget of its own, from this call on.
+  void start_guessing();
+  // Says whether `seconds` more fit in.
   [[nodiscard]] bool has_time_for(double seconds) const;
   [[nodiscard]] double last_seconds() const { return last_seconds_; }  // of the latest run
 
@@ -79,7 +85,7 @@ class TrialRuns {
   std::string flag_;
   std::vector<std::string> titles_;
   std::set<std::string> missing_images_;
-  mutable std::optional<double> first_run_end_;
+  mutable std::optional<double> deadline_seconds_;
   mutable double last_seconds_ = 0;
   sim::Tree file_;
   ClusterOptions cluster_;

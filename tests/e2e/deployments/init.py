@@ -86,12 +86,6 @@ class Commands(InFolder):
         self.rejoin(0, "init", "--procfile", "Procfile")
         self.assertIn("start-after: { node-1: 5s, node-2: 5s }", self.scenario())
 
-    def test_a_reply_that_is_keyed_by_the_key_is_not_taken_for_a_fixed_place(self):
-        self.write("kv.py", (self.folder / "kv.py").read_text().replace("+ data[key]", """+ b'{"%s":"%s"}' % (key, data[key])"""))
-        self.assertIn("its value is at /key-1, which depends on the key", self.rejoin(
-            1, "init", "--program", KV + " 0.0.0.0:8080", "--set", "cluster.system.read=GET :8080/kv/{key}",
-            "--set", "cluster.system.write=PUT :8080/kv/{key} {value}"))
-
     def test_data_of_an_earlier_run_is_pointed_out(self):
         self.write("state/log", "old")
         output = self.rejoin(0, "init", "--program", f"sh -c 'echo >> state/log; exec {KV} 0.0.0.0:8080'")

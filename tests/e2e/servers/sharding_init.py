@@ -56,7 +56,7 @@ class Init(Sharded):
         keys = {"read": 'POST :8080/rpc/load {"name": "{key}"}', "remove": 'POST :8080/rpc/drop {"name": "{key}"}',
                 "write": 'POST :8080/rpc/save {"name": "{key}", "text": "{value}"}'}
         self.init(0, keys, f"{PYTHON} envelope.py", ["nodes=1"])
-        for part in (*keys.values(), "GET :8080/healthz", "value: /data/text", "value-size:"):
+        for part in (*keys.values(), "GET :8080/healthz", "output: /data/text", "value-size:"):
             self.assertIn(part, self.written())
         # The store keeps nothing on its disk.
         self.assertIn("is lost", " ".join(self.call(1, "run", FILE, "--out", "schedule=drawn.yaml").split()))

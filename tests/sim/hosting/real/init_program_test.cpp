@@ -145,7 +145,7 @@ TEST_CASE("init finds how a server is asked, and starts it from where it lies" *
   SKIP_WITHOUT_TRACING
   const Tries tries;
   const Tried json = tries.init("'python3 server.py json {data}/log'", "json");
-  CHECK(has(json.scenario, "value: /node/value\n"));
+  CHECK(has(json.scenario, "output: /node/value"));
   CHECK(has(json.scenario, "folder: ..\n"));
   const Tried redis = tries.init("'python3 server.py redis {data}/log'", "redis");
   CHECK(has(redis.scenario, R"(read: "redis :6379 GET {key}")"));

@@ -1,0 +1,27 @@
+// What the commands of --try say about a server.
+#pragma once
+
+#include <set>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "sim/app/scaffold/requests/api_operation.hpp"
+#include "sim/scenario/types.hpp"
+
+namespace rejoin::app {
+
+struct Examples {
+  RequestChoices choices{};
+  std::set<std::uint16_t> ports{};
+  // The common `headers`, `tls`, and as `setup` a command that creates a database or a bucket.
+  std::vector<sim::Override> settings{};
+};
+
+// It sets nothing that `overrides` set. A node reaches its own server at `host`. The error is a
+// sentence without its full stop.
+[[nodiscard]] tl::expected<Examples, std::string> read_examples(
+    const std::vector<std::string>& commands, const std::vector<sim::Override>& overrides,
+    const std::string& host);
+
+}  // namespace rejoin::app
