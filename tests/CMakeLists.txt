@@ -69,8 +69,8 @@ rejoin_suite(explore FOLDERS reports e2e/exponents sim/play sim/explore sim/expl
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
 rejoin_suite(metamorphic MERGE_INTO explore FOLDERS oracles/metamorphic
   LINK rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE})
-rejoin_suite(app MERGE_INTO explore FOLDERS sim/app sim/app/deployments sim/serve e2e/cli e2e/compare
-    oracles/digests rules/manual
+rejoin_suite(app MERGE_INTO explore FOLDERS sim/app sim/app/deployments sim/app/scaffold/requests
+    sim/serve e2e/cli e2e/compare oracles/digests rules/manual
   LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
   TARGETS rejoin rejoin_digest_table PACKAGES git
   EXTENDED_TARGETS rejoin-hunt EXTENDED_PACKAGES fish zsh groff-base mandoc)
@@ -286,6 +286,20 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/e2e/deployments/init.py ${rejoin} Etcd)
   rejoin_test("e2e/deployments: Redis with Sentinels from a Compose file" TIER extended TARGETS rejoin
     PACKAGES umoci skopeo STEPS compose COMMAND python3 -B ${here}/e2e/deployments/init.py ${rejoin} Compose)
+  rejoin_test("e2e/protocols: init derives requests from curl and from COMMAND" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Basics)
+  rejoin_test("e2e/protocols: init with OpenAPI, TLS, S3 and commands" TIER extended TARGETS rejoin
+    PACKAGES openssl COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Shapes)
+  rejoin_test("e2e/protocols: init with gRPC" TIER extended TARGETS rejoin
+    PACKAGES openssl python3-h2 python3-protobuf COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Grpc)
+  rejoin_test("e2e/protocols: init tests etcd through gRPC with TLS" TIER nightly TARGETS rejoin
+    PACKAGES openssl COMMAND python3 -B ${here}/e2e/protocols/servers.py ${rejoin} Etcd)
+  rejoin_test("e2e/protocols: init tests Redis through redis-cli" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/protocols/servers.py ${rejoin} CommandLine)
+  foreach(server Minio Couchdb)
+    rejoin_test("e2e/protocols: init tests ${server} from conda-forge" TIER nightly TARGETS rejoin
+      PACKAGES curl COMMAND python3 -B ${here}/e2e/protocols/servers.py ${rejoin} ${server})
+  endforeach()
   rejoin_test("e2e/servers: outages of external systems" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
   rejoin_test("e2e/servers: lasting harm to external systems" TIER extended TARGETS rejoin
