@@ -58,9 +58,9 @@ std::string ready_of(const TrialRuns& trials, const ProgramLook& look, const Pro
   keys["ready"] = port;
   probes.send(keys);
   for (const auto& [request, control] : requests) {
-    const auto successes =
-        std::ranges::count_if(probes.replies(ids[request]),
-                              [](const auto& each) { return is_success(each, RequestKind::http); });
+    const auto successes = std::ranges::count_if(
+        probes.replies(ids[request]),
+        [](const auto& each) { return is_success(each, RequestPurpose::http); });
     const bool is_redirected = probes.replies(ids[request]).size() != look.nodes;
     if (successes == look.nodes && !is_redirected && probes.success(ids[control]) == nullptr)
       return request;

@@ -127,23 +127,23 @@ class Author {
 
   // With `@` for the port.
   [[nodiscard]] std::array<std::string, 3> example_requests(const PortLook& port) const {
-    RequestKind kind = has("read") ? request_kind(look_.keys.at("read")) : RequestKind::none;
-    if (kind == RequestKind::none) {
-      kind = port.is_redis  ? RequestKind::redis
-             : port.is_s3   ? RequestKind::s3
-             : port.is_grpc ? RequestKind::grpc
-                            : RequestKind::http;
+    RequestPurpose kind = has("read") ? request_kind(look_.keys.at("read")) : RequestPurpose::none;
+    if (kind == RequestPurpose::none) {
+      kind = port.is_redis  ? RequestPurpose::redis
+             : port.is_s3   ? RequestPurpose::s3
+             : port.is_grpc ? RequestPurpose::grpc
+                            : RequestPurpose::http;
     }
-    if (kind == RequestKind::redis)
+    if (kind == RequestPurpose::redis)
       return {"redis :@ GET {key}", "redis :@ SET {key} {value}", "redis :@ DEL {key}"};
-    if (kind == RequestKind::s3)
+    if (kind == RequestPurpose::s3)
       return {"s3 :@ GET rejoin/{key}", "s3 :@ PUT rejoin/{key}", "s3 :@ DELETE rejoin/{key}"};
-    if (kind == RequestKind::grpc) {
+    if (kind == RequestPurpose::grpc) {
       return {R"(grpc :@ SERVICE/Get {"key": {key}})",
               R"(grpc :@ SERVICE/Put {"key": {key}, "value": {value}})",
               R"(grpc :@ SERVICE/Delete {"key": {key}})"};
     }
-    if (kind == RequestKind::command) {
+    if (kind == RequestPurpose::command) {
       return {R"({ run: "./client get {key}" })", R"({ run: "./client put {key} {value}" })",
               R"({ run: "./client delete {key}" })"};
     }

@@ -146,13 +146,13 @@ void erase_unused_settings(sim::Tree& system) {
   }
   std::set<std::string> used;
   for (const std::string& each : requests) {
-    const RequestKind kind = request_kind(each);
-    if (kind == RequestKind::none || kind == RequestKind::command) continue;
+    const RequestPurpose kind = request_kind(each);
+    if (kind == RequestPurpose::none || kind == RequestPurpose::command) continue;
     if (request_field(each, "tls") != "false") used.insert("tls");
-    if (kind == RequestKind::redis) used.insert({"redis-user", "redis-password"});
-    if (kind != RequestKind::redis) used.insert("headers");
-    if (kind == RequestKind::grpc) used.insert("proto");
-    if (kind == RequestKind::s3) used.insert("s3");
+    if (kind == RequestPurpose::redis) used.insert({"redis-user", "redis-password"});
+    if (kind != RequestPurpose::redis) used.insert("headers");
+    if (kind == RequestPurpose::grpc) used.insert("proto");
+    if (kind == RequestPurpose::s3) used.insert("s3");
   }
   for (const char* const key : {"tls", "redis-user", "redis-password", "headers", "proto", "s3"}) {
     if (!used.contains(key)) system.erase(key);

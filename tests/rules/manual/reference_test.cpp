@@ -368,6 +368,19 @@ struct FieldTable {
 };
 using FieldTables = std::vector<FieldTable>;
 
+// Leaves only the additional fields of a map that is a request and has some. False for other maps.
+bool drop_fields_of_requests(const std::set<std::string>& names, std::vector<Words>& rows) {
+  Words common = {"request", "run",      "headers",    "tls",        "encoding",
+                  "null-if", "false-if", "refused-if", "unknown-if", "before"};
+  if (!names.contains("every")) common.emplace_back("output");  // That of `leader` is a pattern.
+  const auto is_common = [&common](const Words& row) {
+    return std::ranges::any_of(
+        common, [&row](const std::string& name) { return code(name) == row.front(); });
+  };
+  return names.contains("unknown-if") && !std::ranges::all_of(rows, is_common) &&
+         std::erase_if(rows, is_common) != 0;
+}
+
 // Adds the table of a map's keys, followed by those of the maps in it.
 void add_map(const std::string& path, const Json& schema, const Json& definitions,
              FieldTables& out) {
@@ -395,10 +408,13 @@ void add_map(const std::string& path, const Json& schema, const Json& definition
       if (!has_own_page(inner)) add_map(inner, field, definitions, nested);
     }
   }
+  const bool is_request = drop_fields_of_requests(seen, rows);
   if (!rows.empty()) {
-    nested.insert(nested.begin(), {{path.empty() ? "Top level" : path},
-                                   table({"Field", "Type", "Default", "Meaning"}, rows) +
-                                       (path.empty() ? field_examples() : "")});
+    nested.insert(nested.begin(),
+                  {{path.empty() ? "Top level" : path},
+                   (is_request ? "A [request](clients.md), which also has:\n\n" : "") +
+                       table({"Field", "Type", "Default", "Meaning"}, rows) +
+                       (path.empty() ? field_examples() : "")});
   }
   for (const FieldTable& each : nested) {
     const auto same = std::ranges::find(out, each.text, &FieldTable::text);

@@ -445,15 +445,15 @@ RequestChoices choices_in(const std::vector<ApiOperation>& operations, bool are_
 
 std::vector<std::string> related_requests(const std::string& request, Purpose purpose) {
   using namespace api_operation;
-  const RequestKind kind = request_kind(request);
-  const char* const field = kind == RequestKind::command ? "run" : "request";
+  const RequestPurpose kind = request_kind(request);
+  const char* const field = kind == RequestPurpose::command ? "run" : "request";
   const std::string line = request_field(request, field);
   std::vector<std::string> out;
-  if (kind == RequestKind::http) out = related_lines(line, purpose);
-  if (kind == RequestKind::command || kind == RequestKind::redis)
+  if (kind == RequestPurpose::http) out = related_lines(line, purpose);
+  if (kind == RequestPurpose::command || kind == RequestPurpose::redis)
     out = related_commands(line, purpose);
   if (std::vector<std::string> words = split_at(line, " ");
-      kind == RequestKind::s3 && words.size() > 3) {
+      kind == RequestPurpose::s3 && words.size() > 3) {
     words.resize(4);
     words[2] = purpose == Purpose::read ? "GET" : "DELETE";
     out = {join(words, " ")};

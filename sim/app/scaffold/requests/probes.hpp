@@ -37,7 +37,7 @@ class Probes {
 
  private:
   struct Probe {
-    RequestKind kind{};
+    RequestPurpose kind{};
     std::string key{};
     std::vector<std::string> values{};
     std::vector<RawReply> replies{};

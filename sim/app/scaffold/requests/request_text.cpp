@@ -56,13 +56,13 @@ std::string with_header(const std::string& request, const std::string& name,
   return with_field(request, "headers", headers);
 }
 
-RequestKind request_kind(const std::string& request) {
+RequestPurpose request_kind(const std::string& request) {
   const std::string text = request_field(request, "request");
-  if (text.starts_with("redis ")) return RequestKind::redis;
-  if (text.starts_with("grpc ")) return RequestKind::grpc;
-  if (text.starts_with("s3 ")) return RequestKind::s3;
-  if (sim::is_request(text)) return RequestKind::http;
-  return request_field(request, "run").empty() ? RequestKind::none : RequestKind::command;
+  if (text.starts_with("redis ")) return RequestPurpose::redis;
+  if (text.starts_with("grpc ")) return RequestPurpose::grpc;
+  if (text.starts_with("s3 ")) return RequestPurpose::s3;
+  if (sim::is_request(text)) return RequestPurpose::http;
+  return request_field(request, "run").empty() ? RequestPurpose::none : RequestPurpose::command;
 }
 
 std::uint16_t request_port(const std::string& request) {

@@ -8,7 +8,7 @@
 namespace rejoin::app::derived_rules_test {
 namespace {
 
-using Kind = RequestKind;
+using Kind = RequestPurpose;
 
 RawReply reply(const std::string& status, const std::string& body, const std::string& errors = "") {
   return {.node = {}, .name = {}, .key = "key-1", .status = status, .body = body, .errors = errors};
