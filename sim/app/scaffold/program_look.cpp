@@ -60,7 +60,7 @@ std::string ready_of(const TrialRuns& trials, const ProgramLook& look, const Pro
   for (const auto& [request, control] : requests) {
     const auto successes = std::ranges::count_if(
         probes.replies(ids[request]),
-        [](const auto& each) { return is_success(each, RequestPurpose::http); });
+        [](const auto& each) { return is_success(each, RequestProtocol::http); });
     const bool is_redirected = probes.replies(ids[request]).size() != look.nodes;
     if (successes == look.nodes && !is_redirected && probes.success(ids[control]) == nullptr)
       return request;

@@ -127,23 +127,24 @@ class Author {
 
   // With `@` for the port.
   [[nodiscard]] std::array<std::string, 3> example_requests(const PortLook& port) const {
-    RequestPurpose kind = has("read") ? request_kind(look_.keys.at("read")) : RequestPurpose::none;
-    if (kind == RequestPurpose::none) {
-      kind = port.is_redis  ? RequestPurpose::redis
-             : port.is_s3   ? RequestPurpose::s3
-             : port.is_grpc ? RequestPurpose::grpc
-                            : RequestPurpose::http;
+    RequestProtocol kind =
+        has("read") ? request_kind(look_.keys.at("read")) : RequestProtocol::none;
+    if (kind == RequestProtocol::none) {
+      kind = port.is_redis  ? RequestProtocol::redis
+             : port.is_s3   ? RequestProtocol::s3
+             : port.is_grpc ? RequestProtocol::grpc
+                            : RequestProtocol::http;
     }
-    if (kind == RequestPurpose::redis)
+    if (kind == RequestProtocol::redis)
       return {"redis :@ GET {key}", "redis :@ SET {key} {value}", "redis :@ DEL {key}"};
-    if (kind == RequestPurpose::s3)
+    if (kind == RequestProtocol::s3)
       return {"s3 :@ GET rejoin/{key}", "s3 :@ PUT rejoin/{key}", "s3 :@ DELETE rejoin/{key}"};
-    if (kind == RequestPurpose::grpc) {
+    if (kind == RequestProtocol::grpc) {
       return {R"(grpc :@ SERVICE/Get {"key": {key}})",
               R"(grpc :@ SERVICE/Put {"key": {key}, "value": {value}})",
               R"(grpc :@ SERVICE/Delete {"key": {key}})"};
     }
-    if (kind == RequestPurpose::command) {
+    if (kind == RequestProtocol::command) {
       return {R"({ run: "./client get {key}" })", R"({ run: "./client put {key} {value}" })",
               R"({ run: "./client delete {key}" })"};
     }

@@ -146,13 +146,13 @@ void erase_unused_settings(sim::Tree& system) {
   }
   std::set<std::string> used;
   for (const std::string& each : requests) {
-    const RequestPurpose kind = request_kind(each);
-    if (kind == RequestPurpose::none || kind == RequestPurpose::command) continue;
+    const RequestProtocol kind = request_kind(each);
+    if (kind == RequestProtocol::none || kind == RequestProtocol::command) continue;
     if (request_field(each, "tls") != "false") used.insert("tls");
-    if (kind == RequestPurpose::redis) used.insert({"redis-user", "redis-password"});
-    if (kind != RequestPurpose::redis) used.insert("headers");
-    if (kind == RequestPurpose::grpc) used.insert("proto");
-    if (kind == RequestPurpose::s3) used.insert("s3");
+    if (kind == RequestProtocol::redis) used.insert({"redis-user", "redis-password"});
+    if (kind != RequestProtocol::redis) used.insert("headers");
+    if (kind == RequestProtocol::grpc) used.insert("proto");
+    if (kind == RequestProtocol::s3) used.insert("s3");
   }
   for (const char* const key : {"tls", "redis-user", "redis-password", "headers", "proto", "s3"}) {
     if (!used.contains(key)) system.erase(key);

@@ -445,15 +445,15 @@ RequestChoices choices_in(const std::vector<ApiOperation>& operations, bool are_
 
 std::vector<std::string> related_requests(const std::string& request, Purpose purpose) {
   using namespace api_operation;
-  const RequestPurpose kind = request_kind(request);
-  const char* const field = kind == RequestPurpose::command ? "run" : "request";
+  const RequestProtocol kind = request_kind(request);
+  const char* const field = kind == RequestProtocol::command ? "run" : "request";
   const std::string line = request_field(request, field);
   std::vector<std::string> out;
-  if (kind == RequestPurpose::http) out = related_lines(line, purpose);
-  if (kind == RequestPurpose::command || kind == RequestPurpose::redis)
+  if (kind == RequestProtocol::http) out = related_lines(line, purpose);
+  if (kind == RequestProtocol::command || kind == RequestProtocol::redis)
     out = related_commands(line, purpose);
   if (std::vector<std::string> words = split_at(line, " ");
-      kind == RequestPurpose::s3 && words.size() > 3) {
+      kind == RequestProtocol::s3 && words.size() > 3) {
     words.resize(4);
     words[2] = purpose == Purpose::read ? "GET" : "DELETE";
     out = {join(words, " ")};

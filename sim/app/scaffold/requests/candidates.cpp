@@ -94,10 +94,10 @@ std::vector<Candidate> found_in(const TrialRuns& trials, const PortLooks& ports,
   // A setting that no request uses would be an error.
   const auto ignores_setting = [&](const Candidate& each) {
     const auto is_given = [&trials](const char* key) { return !trials.given(key).empty(); };
-    const RequestPurpose kind = request_kind(each.write);
+    const RequestProtocol kind = request_kind(each.write);
     return (is_given("tls") && !ports.at(request_port(each.write)).is_tls) ||
-           (is_given("proto") && kind != RequestPurpose::grpc) ||
-           (is_given("s3") && kind != RequestPurpose::s3);
+           (is_given("proto") && kind != RequestProtocol::grpc) ||
+           (is_given("s3") && kind != RequestProtocol::s3);
   };
   std::erase_if(out, ignores_setting);
   // The other ports of an object store serve its console and its peers.

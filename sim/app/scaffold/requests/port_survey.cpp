@@ -24,7 +24,7 @@ constexpr std::array kDocumentPaths = {
 struct Question {
   std::uint16_t port;
   bool is_tls;
-  RequestPurpose kind;
+  RequestProtocol kind;
   Probes::Id id;
 };
 
@@ -57,14 +57,14 @@ void learn(const Question& question, const RawReply& reply, PortLook& out) {
   const bool is_answer = !reply.status.empty();
   if (question.is_tls && !is_answer && out.tls_failure.empty() && starts_tls(reply.first_bytes))
     out.tls_failure = reply.failure;
-  if (question.kind == RequestPurpose::grpc && starts_http2(reply.first_bytes)) out.is_grpc = true;
+  if (question.kind == RequestProtocol::grpc && starts_http2(reply.first_bytes)) out.is_grpc = true;
   if (!is_answer) return;
-  if (question.kind == RequestPurpose::http) {
+  if (question.kind == RequestProtocol::http) {
     out.is_http = true;
     out.is_s3 = out.is_s3 || is_of_s3(reply);
     if (is_openapi(reply.body) && out.described.empty())
       out.described.push_back(choices_in_openapi(reply.body, question.port));
-  } else if (question.kind == RequestPurpose::redis) {
+  } else if (question.kind == RequestProtocol::redis) {
     out.is_redis = true;
     out.described.push_back(choices_in_redis(reply.body, question.port));
   } else {

@@ -59,7 +59,7 @@ TrialRun Probes::send(const SystemKeys& keys) {
   }
   for (Probe& probe : all_) {
     for (const Operation& each : run.record.history) {
-      if (probe.kind == RequestPurpose::none && each.kind == OperationKind::write &&
+      if (probe.kind == RequestProtocol::none && each.kind == OperationKind::write &&
           each.key == probe.key)
         probe.values.push_back(each.value);
     }

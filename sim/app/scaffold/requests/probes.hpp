@@ -37,7 +37,7 @@ class Probes {
 
  private:
   struct Probe {
-    RequestPurpose kind{};
+    RequestProtocol kind{};
     std::string key{};
     std::vector<std::string> values{};
     std::vector<RawReply> replies{};

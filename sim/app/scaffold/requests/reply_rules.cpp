@@ -69,7 +69,7 @@ std::string pattern_around(std::string_view text, std::size_t at, std::size_t si
 }
 
 void add_places(const RawReply& reply, const std::string& key, const std::string& value,
-                RequestPurpose kind, std::vector<ValuePlace>& out) {
+                RequestProtocol kind, std::vector<ValuePlace>& out) {
   const std::string_view body =
       std::string_view(reply.body).substr(0, reply.body.find_last_not_of("\r\n") + 1);
   const Json json = json_or_discarded(body);
@@ -77,7 +77,7 @@ void add_places(const RawReply& reply, const std::string& key, const std::string
   const std::size_t known = out.size();
   for (const auto& [name, text] : forms_of(value)) {
     // gRPC's JSON has base64 for a `bytes` field, which the client decodes by itself.
-    const std::string encoding = kind == RequestPurpose::grpc && name == "base64" ? "" : name;
+    const std::string encoding = kind == RequestProtocol::grpc && name == "base64" ? "" : name;
     if (body == text) out.push_back({"", encoding});
     for (const auto& [pointer, leaf] : leaves) {
       if (leaf == text) out.push_back({replaced(pointer, key, "{key}"), encoding});
@@ -128,24 +128,24 @@ std::string condition_on_message(const RawReply& reply, const std::string& key) 
 
 // None: this reply does not tell.
 std::optional<std::string> condition_of_failure(const RawReply& reply, const std::string& key,
-                                                RequestPurpose kind) {
-  if (is_any_of(reply.status, {"404", "NOT_FOUND"}) && kind != RequestPurpose::redis) return "";
-  const bool is_own_code = kind == RequestPurpose::redis && says_missing(reply.status);
+                                                RequestProtocol kind) {
+  if (is_any_of(reply.status, {"404", "NOT_FOUND"}) && kind != RequestProtocol::redis) return "";
+  const bool is_own_code = kind == RequestProtocol::redis && says_missing(reply.status);
   if (reply.status == "410" || is_own_code) return reply.status;
   if (std::string message = condition_on_message(reply, key); !message.empty()) return message;
   // Other failures of a command print something.
-  if (kind == RequestPurpose::command && reply.body.empty() && reply.errors.empty())
+  if (kind == RequestProtocol::command && reply.body.empty() && reply.errors.empty())
     return reply.status;
   return std::nullopt;
 }
 
 std::string condition_of_success(const RawReply& reply, const std::string& key,
-                                 const std::string& output, RequestPurpose kind) {
+                                 const std::string& output, RequestProtocol kind) {
   const bool is_empty = trimmed(reply.body, "\r\n").empty();
   if (reply.status == "204" || output.starts_with("header ")) return {};
-  if (is_empty) return kind == RequestPurpose::http ? "reply ~ \\A\\z" : "";
+  if (is_empty) return kind == RequestProtocol::http ? "reply ~ \\A\\z" : "";
   const Json json = json_or_discarded(reply.body);
-  if (kind == RequestPurpose::redis && (json.is_null() || json == Json::array())) return {};
+  if (kind == RequestProtocol::redis && (json.is_null() || json == Json::array())) return {};
   if (!output.starts_with('/') || !json.is_structured())
     return json.is_null() && output.starts_with('/') ? "" : condition_on("reply", reply.body, key);
   const std::string place = replaced(output, "{key}", key);
@@ -166,8 +166,8 @@ std::string condition_of_success(const RawReply& reply, const std::string& key,
 }  // namespace
 }  // namespace reply_rules
 
-bool is_success(const RawReply& reply, RequestPurpose kind) {
-  if (kind == RequestPurpose::command) return reply.status == "0";
+bool is_success(const RawReply& reply, RequestProtocol kind) {
+  if (kind == RequestProtocol::command) return reply.status == "0";
   return reply.status == "OK" || (reply.status.size() == 3 && reply.status.starts_with('2'));
 }
 
@@ -175,7 +175,7 @@ bool is_conflict(const RawReply& reply) {
   return is_any_of(reply.status, {"409", "412", "428"});
 }
 
-std::vector<ValuePlace> places_of_value(const ReadSample& sample, RequestPurpose kind) {
+std::vector<ValuePlace> places_of_value(const ReadSample& sample, RequestProtocol kind) {
   std::vector<ValuePlace> out;
   for (const RawReply& reply : sample.replies) {
     for (const std::string& value : sample.values) {
@@ -186,7 +186,7 @@ std::vector<ValuePlace> places_of_value(const ReadSample& sample, RequestPurpose
 }
 
 std::optional<ValuePlace> common_place(const ReadSample& first, const ReadSample& second,
-                                       RequestPurpose kind) {
+                                       RequestProtocol kind) {
   const std::vector<ValuePlace> others = places_of_value(second, kind);
   for (const ValuePlace& each : places_of_value(first, kind)) {
     if (std::ranges::count(others, each) != 0) return each;
@@ -195,7 +195,7 @@ std::optional<ValuePlace> common_place(const ReadSample& first, const ReadSample
 }
 
 std::string condition_of_missing(const ReadSample& missing, const std::string& output,
-                                 RequestPurpose kind) {
+                                 RequestProtocol kind) {
   for (const RawReply& reply : missing.replies) {
     if (is_success(reply, kind))
       return reply_rules::condition_of_success(reply, missing.key, output, kind);

@@ -27,21 +27,22 @@ struct ValuePlace {
 };
 
 // Whether its status is that of a success.
-[[nodiscard]] bool is_success(const RawReply& reply, RequestPurpose kind);
+[[nodiscard]] bool is_success(const RawReply& reply, RequestProtocol kind);
 // Whether it rejects a change because of the key's current version.
 [[nodiscard]] bool is_conflict(const RawReply& reply);
 
 // The places at which some successful reply has a written value, the plainest first.
 [[nodiscard]] std::vector<ValuePlace> places_of_value(const ReadSample& sample,
-                                                      RequestPurpose kind);
+                                                      RequestProtocol kind);
 // The first place that two samples of different keys have in common.
 [[nodiscard]] std::optional<ValuePlace> common_place(const ReadSample& first,
-                                                     const ReadSample& second, RequestPurpose kind);
+                                                     const ReadSample& second,
+                                                     RequestProtocol kind);
 
 // The condition for `null-if`, from the replies for a key that does not exist. It is empty if the
 // defaults suffice, or if nothing tells those replies from other errors.
 [[nodiscard]] std::string condition_of_missing(const ReadSample& missing, const std::string& output,
-                                               RequestPurpose kind);
+                                               RequestProtocol kind);
 
 // The ways in which `change` may quote the version that `read` has returned in `reply`, the most
 // likely first. Each has a `before`.

@@ -56,13 +56,13 @@ std::string with_header(const std::string& request, const std::string& name,
   return with_field(request, "headers", headers);
 }
 
-RequestPurpose request_kind(const std::string& request) {
+RequestProtocol request_kind(const std::string& request) {
   const std::string text = request_field(request, "request");
-  if (text.starts_with("redis ")) return RequestPurpose::redis;
-  if (text.starts_with("grpc ")) return RequestPurpose::grpc;
-  if (text.starts_with("s3 ")) return RequestPurpose::s3;
-  if (sim::is_request(text)) return RequestPurpose::http;
-  return request_field(request, "run").empty() ? RequestPurpose::none : RequestPurpose::command;
+  if (text.starts_with("redis ")) return RequestProtocol::redis;
+  if (text.starts_with("grpc ")) return RequestProtocol::grpc;
+  if (text.starts_with("s3 ")) return RequestProtocol::s3;
+  if (sim::is_request(text)) return RequestProtocol::http;
+  return request_field(request, "run").empty() ? RequestProtocol::none : RequestProtocol::command;
 }
 
 std::uint16_t request_port(const std::string& request) {

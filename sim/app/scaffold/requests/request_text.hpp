@@ -22,8 +22,8 @@ namespace rejoin::app {
 [[nodiscard]] std::string with_header(const std::string& request, const std::string& name,
                                       const std::string& value);
 
-enum class RequestPurpose : std::uint8_t { none, http, redis, grpc, s3, command };
-[[nodiscard]] RequestPurpose request_kind(const std::string& request);
+enum class RequestProtocol : std::uint8_t { none, http, redis, grpc, s3, command };
+[[nodiscard]] RequestProtocol request_kind(const std::string& request);
 // 0 if it names none.
 [[nodiscard]] std::uint16_t request_port(const std::string& request);
 

@@ -8,7 +8,7 @@
 namespace rejoin::app::derived_rules_test {
 namespace {
 
-using Kind = RequestPurpose;
+using Kind = RequestProtocol;
 
 RawReply reply(const std::string& status, const std::string& body, const std::string& errors = "") {
   return {.node = {}, .name = {}, .key = "key-1", .status = status, .body = body, .errors = errors};
