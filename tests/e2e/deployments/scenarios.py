@@ -309,7 +309,7 @@ echo "$1" "$TOKEN" $(cat /run/secrets/key); sleep 2; exit 1"""}
                                      steps("after: 3s, wait: true")), {"programs-behave"})
 
     def test_a_reply_that_repeats_a_value_is_shown_without_it(self):
-        self.files = {".env": "KEY=hunter22\nODD=a{b}c\n", "deny.py": """
+        self.files = {".env": "KEY=hunter22\nODD=a{key}c/secret\n", "deny.py": """
 import socket
 server = socket.create_server(("", 8001))
 while True:
