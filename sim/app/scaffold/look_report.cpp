@@ -87,7 +87,11 @@ std::string why_no_requests(const TrialRuns& trials, const ProgramLook& look) {
   if (!port.tls_failure.empty())
     return name + " speaks TLS, but no request got through: " + port.tls_failure + '.';
   if (port.is_grpc && !port.has_grpc_types) return name + " speaks gRPC, but offers no reflection.";
-  if (port.is_grpc) return name + " speaks gRPC, but no pair of its methods stored a value.";
+  if (port.is_grpc) {
+    return name +
+           " speaks gRPC, but no read was found that returns a written value. Its methods are " +
+           shortened(port.grpc_methods) + '.';
+  }
   if (port.is_s3 && trials.given("s3").empty())
     return name + " speaks S3, which needs cluster.system.s3.access-key and secret-key.";
   return std::string(look.has_given_up

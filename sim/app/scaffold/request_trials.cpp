@@ -8,6 +8,7 @@
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/system.hpp"
+#include "model/text/strings.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/scaffold/cluster_trials.hpp"
 #include "sim/app/scaffold/requests/request_search.hpp"
@@ -122,6 +123,8 @@ RequestFailures try_write_and_read(const TrialRuns& trials, const SystemKeys& ke
     std::string failure = trials.ask(keys, first_writes()).failure();
     if (failure.starts_with("-NOAUTH"))
       failure += " Give the password with --set cluster.system.redis-password='\"{env:NAME}\"'.";
+    if (failure.starts_with("HTTP/") && is_any_of(failure.substr(8, 4), {" 401", " 403"}))
+      failure += ". Give the credentials in --try, or with --set cluster.system.headers.";
     return {{"write", failure}};
   }
   if (std::string failure = read_failure(run); !failure.empty()) return {{"read", failure}};

@@ -111,6 +111,10 @@ class Features(Served):
             self.assertNotIn("Missed expectation", text)
             self.assertIn(reason, " ".join(text.split()))
 
+    def test_a_request_in_the_clear_to_a_port_with_tls_gets_a_hint(self):
+        text = self.output(self.scenario({"program": f"{STORE} http --tls"} | HTTP, [{"write": "key-1"}]))
+        self.assertRegex(" ".join(text.split()), "expects? `tls`")
+
     def test_grpc_types_that_are_missing_or_do_not_fit_are_an_input_error(self):
         self.rejected("cluster.system.proto", self.scenario(GRPC | {"program": GRPC["program"] + " --no-reflection"}, ROUND))
         for types in ({}, {"proto": "kv.proto"}):

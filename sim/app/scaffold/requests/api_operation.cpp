@@ -411,6 +411,7 @@ std::optional<Purpose> ApiOperation::purpose() const {
     };
     if (std::ranges::any_of(name, is_verb)) return each;
   }
+  if (method == "grpc") return shape;
   if (method == "GET") return Purpose::read;
   return is_any_of(method, {"PUT", "POST", "PATCH"}) ? std::optional(Purpose::write) : std::nullopt;
 }

@@ -30,11 +30,12 @@ struct ApiOperation {
   std::string title{};  // the gRPC method, or OpenAPI's operationId
   std::vector<ApiSlot> slots{};
   std::map<std::string, std::string> headers{};
+  std::optional<Purpose> shape{};  // gRPC: the purpose that its fields suggest
 
   // `target` is a path with an optional query.
   [[nodiscard]] static ApiOperation of_http(std::string method, std::uint16_t port,
                                             std::string_view target, const std::string& body);
-  // By its method, and the verbs in its title and path.
+  // By its method, and the verbs in its title and path, or else by its shape.
   [[nodiscard]] std::optional<Purpose> purpose() const;
   // The examples of its slots, without quotes. Of the path, it has only the last segment.
   [[nodiscard]] std::set<std::string> words() const;

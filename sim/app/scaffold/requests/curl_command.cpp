@@ -114,7 +114,8 @@ tl::expected<Words, std::string> words_of(std::string_view line) {
     out.push_back(*std::move(word));
   }
   if (out.empty() || (out.front() != "curl" && !out.front().ends_with("/curl")))
-    return tl::unexpected(std::string("it does not start with `curl`"));
+    return tl::unexpected(
+        std::string("it does not start with `curl`; give other requests with --set"));
   return out;
 }
 
@@ -161,7 +162,8 @@ class Reader {
         return is_long ? each.name == name.substr(2) : each.letter == word[at];
       });
       if (option == std::end(kOptions) || (is_long && !option->has_value && name != word))
-        return tl::unexpected("the option `" + (is_long ? word : name) + "` is not supported");
+        return tl::unexpected("the option `" + (is_long ? word : name) +
+                              "` is not supported; remove it, or give the request with --set");
       if (!option->has_value) {
         std::ignore = apply(option->name, "");
         at = end;

@@ -220,6 +220,15 @@ RequestChoices choices_in_grpc(std::string_view methods, std::uint16_t port) {
     for (const auto& [pointer, type] : json_leaves(member(each, "request"))) {
       if (type == "string" || type == "bytes") next.slots.push_back({Place::member, pointer});
     }
+    const bool returns_text = std::ranges::any_of(
+        json_leaves(member(each, "response")),
+        [](const auto& leaf) { return leaf.second == "string" || leaf.second == "bytes"; });
+    if (next.purpose()) continue;
+    // Its name has no known verb, so the trials decide among the purposes that its fields allow.
+    ApiOperation other = next;
+    next.shape = next.slots.size() > 1 ? Purpose::write : Purpose::remove;
+    other.shape = Purpose::read;
+    if (returns_text) operations.push_back(std::move(other));
   }
   return choices_in(operations, false);
 }

@@ -70,8 +70,10 @@ void learn(const Question& question, const RawReply& reply, PortLook& out) {
   } else {
     out.is_grpc = true;
     out.has_grpc_types = reply.status == "OK";
-    if (out.has_grpc_types)
-      out.described.insert(out.described.begin(), choices_in_grpc(reply.body, question.port));
+    if (!out.has_grpc_types) return;
+    out.described.insert(out.described.begin(), choices_in_grpc(reply.body, question.port));
+    for (const auto& each : json_or_discarded(reply.body))
+      out.grpc_methods.push_back(each.value("method", ""));
   }
 }
 

@@ -23,6 +23,7 @@ struct PortLook {
   bool is_redis = false;
   std::string tls_failure{};  // why no request got through its TLS, as a clause
   bool has_grpc_types = false;
+  std::vector<std::string> grpc_methods{};
   std::vector<RequestChoices> described{};
 
   [[nodiscard]] bool is_known() const { return is_tls || is_http || is_grpc || is_redis; }

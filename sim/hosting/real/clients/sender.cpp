@@ -20,6 +20,11 @@ constexpr Duration kBucketWait = 50ms;
 constexpr unsigned kBucketWaitsMax = 20;
 constexpr std::size_t kArgumentBytesMax = 128U << 10U;  // MAX_ARG_STRLEN, with the final zero
 
+bool is_plain_stream(const RequestForm& form) {
+  return !form.uses_tls() && form.protocol() != Protocol::grpc &&
+         form.protocol() != Protocol::command;
+}
+
 std::shared_ptr<ClientCommons> commons_of(ClusterSlot& cluster) {
   if (!cluster.clients) cluster.clients = std::make_shared<ClientCommons>();
   return cluster.clients;
@@ -227,10 +232,13 @@ void Sender::on_response(const Shared& attempt, Response response) {
       (only_reads || response.meaning == Meaning::refused))
     return send(attempt);
   response.mask = [this](std::string_view text) { return node_.mask()(text); };
-  // These bytes begin a TLS alert.
-  if (!attempt->form().uses_tls() && !response.is_complete &&
-      response.first_bytes.starts_with("\x15\x03"))
-    response.why += "; the server speaks TLS, which needs `tls`";
+  if (response.is_complete) answering_ports_.insert(attempt->route.port);
+  if (sender::is_plain_stream(attempt->form()) && node_.has_programs() &&
+      response.meaning == Meaning::unknown && !answering_ports_.contains(attempt->route.port)) {
+    if (response.first_bytes.empty()) response.why += " (the server may expect `tls`)";
+    // These bytes begin a TLS alert.
+    if (response.first_bytes.starts_with("\x15\x03")) response.why += " (the server expects `tls`)";
+  }
   record(*attempt, response);
   if (awaits_bucket(attempt, response)) return;
   Reply reply = reply_for(attempt->invocations, response,

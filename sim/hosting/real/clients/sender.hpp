@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "sim/hosting/real/clients/commons.hpp"
@@ -71,6 +72,7 @@ class Sender {
   Supervisor& supervisor_;
   const std::shared_ptr<ClientCommons> commons_;
   Connections connections_;
+  std::set<std::uint16_t> answering_ports_;  // They have sent a valid reply.
 };
 
 }  // namespace rejoin::sim::real

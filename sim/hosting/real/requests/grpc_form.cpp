@@ -19,7 +19,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Kind = wire::ProtoField::Kind;
 
-constexpr std::string_view kList = "list";
+constexpr std::string_view kList = "list";  // a method by which `init` gets ProtoTypes::describe
 constexpr std::size_t kDetailBytesMax = 500;
 
 // gRPC's "Status codes and their use": with these, a server rejects a call for what it asks. The

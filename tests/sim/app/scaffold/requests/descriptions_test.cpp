@@ -102,5 +102,16 @@ TEST_CASE("Redis commands are chosen by name, flags and arity") {
         "redis :1 DM.PUT rejoin {key} {value}\nredis :1 DM.GET rejoin {key}\nnone");
 }
 
+TEST_CASE("gRPC methods without a known verb are chosen by their fields") {
+  const RequestChoices found = choices_in_grpc(R"([
+    {"method": "a.Shelf/Stash", "request": {"label": "string", "payload": "bytes"}, "response": {}},
+    {"method": "a.Shelf/Peek", "request": {"label": "string"}, "response": {"payload": "bytes"}},
+    {"method": "a.Shelf/Evict", "request": {"label": "string"}, "response": {"found": "bool"}}])",
+                                               1);
+  CHECK(found.writes.at(0) == R"(grpc :1 a.Shelf/Stash {"label": "{key}", "payload": "{value}"})");
+  CHECK(found.reads == std::vector<std::string>{R"(grpc :1 a.Shelf/Peek {"label": "{key}"})"});
+  CHECK(std::ranges::count(found.removes, R"(grpc :1 a.Shelf/Evict {"label": "{key}"})") == 1);
+}
+
 }  // namespace
 }  // namespace rejoin::app::descriptions_test
