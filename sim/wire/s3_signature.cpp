@@ -1,6 +1,7 @@
 #include "sim/wire/s3_signature.hpp"
 
 #include <kms_message/kms_message.h>
+#include <openssl/crypto.h>
 #include <openssl/sha.h>
 
 #include <algorithm>
@@ -69,6 +70,8 @@ std::string sha256_of(std::string_view bytes) {
 
 tl::expected<Headers, std::string> sign_for_s3(const S3Request& request) {
   using s3_detail::Text;
+  // The configuration would load engines that execute CPUID, which is turned off during a run.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ATEXIT, nullptr);
   const std::size_t mark = std::min(request.target.find('?'), request.target.size());
   const std::string path = s3_detail::percent_decoded(request.target.substr(0, mark));
   const auto query = s3_detail::decoded_query(
