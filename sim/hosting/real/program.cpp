@@ -341,7 +341,7 @@ std::string problem_of_deployment(const SystemOptions& options) {
   return {};
 }
 
-// Of the programs and files that the requests need.
+// Checks the programs and files that the requests need.
 std::string problem_of_requests(const SystemOptions& options, const ScenarioForms& forms,
                                 NodeId node) {
   for (const RequestForm* const form : forms.all()) {

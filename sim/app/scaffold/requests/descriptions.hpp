@@ -9,9 +9,9 @@ namespace rejoin::app {
 // Whether the text is an OpenAPI 3 or Swagger 2 document in JSON.
 [[nodiscard]] bool is_openapi(std::string_view text);
 [[nodiscard]] RequestChoices choices_in_openapi(std::string_view document, std::uint16_t port);
-// Of the reply to `grpc :PORT list`.
+// Takes the reply to `grpc :PORT list`.
 [[nodiscard]] RequestChoices choices_in_grpc(std::string_view methods, std::uint16_t port);
-// Of the reply to `COMMAND`, as JSON.
+// Takes the reply to `COMMAND`, as JSON.
 [[nodiscard]] RequestChoices choices_in_redis(std::string_view commands, std::uint16_t port);
 
 }  // namespace rejoin::app

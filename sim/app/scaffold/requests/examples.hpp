@@ -1,4 +1,4 @@
-// What the commands of --try say about a server.
+// Derives requests and settings from the commands of --try.
 #pragma once
 
 #include <set>

@@ -25,7 +25,7 @@ class Probes {
   Id add(const std::string& request, const std::string& key = "key-1");
   // Lets replicas catch up before the next request.
   void pause();
-  // Of `keys`, the run has `ready` and the settings of protocols.
+  // The run takes only `ready` and the settings of protocols from `keys`.
   TrialRun send(const SystemKeys& keys);
 
   // These are for after `send`.

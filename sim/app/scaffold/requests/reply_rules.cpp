@@ -102,7 +102,7 @@ bool says_missing(std::string_view message) {
       [&words](const char* phrase) { return words.find(phrase) != std::string::npos; });
 }
 
-// Of a text with several lines, such as a stack trace, only the telling one counts.
+// In a text with several lines, such as a stack trace, only the telling one counts.
 std::string condition_on(const std::string& part, const std::string& text, const std::string& key) {
   const Texts lines = split_at(trimmed(text, " \r\n"), "\n");
   const auto telling = std::ranges::find_if(lines, says_missing);

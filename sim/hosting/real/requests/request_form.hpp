@@ -173,7 +173,7 @@ using ParsedForm = tl::expected<std::unique_ptr<RequestForm>, std::string>;
 
 // The invocation for a plain operation.
 [[nodiscard]] Invocation invocation_of(const RequestForm& form, const SystemRequest& request);
-// What the client makes of the response to these invocations. `seen`: as for ReplyRules::apply.
+// Interprets the response to these invocations. `seen` is as for ReplyRules::apply.
 [[nodiscard]] Reply reply_for(std::span<const Invocation> invocations, const Response& response,
                               ValueEncoding& seen);
 

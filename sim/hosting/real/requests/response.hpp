@@ -1,4 +1,4 @@
-// What came back for a request, in terms that all protocols share, and what the client makes of it.
+// A server's response, in terms that all protocols share, and the client's interpretation of it.
 //
 // Invariants:
 // 1. A write is acknowledged or refused only by a complete reply that guarantees that outcome.
