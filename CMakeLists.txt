@@ -122,9 +122,9 @@ if(NOT REJOIN_CORE_ONLY)
     set(inputs rejoin_inputs)
   endif()
   rejoin_merge(rejoin_commands rejoin_explore rejoin_reports rejoin_app NEEDS rejoin_guard ${inputs}
-    rejoin_serve)
+    rejoin_serve rejoin_wire)
   if(merged_inputs)
-    rejoin_merge(rejoin_inputs ${merged_inputs})
+    rejoin_merge(rejoin_inputs ${merged_inputs} NEEDS rejoin_wire)
   endif()
   # It is never merged, so that the macros of its libraries reach no other code.
   rejoin_library(rejoin_wire STATIC sim/wire ${fmt} rejoin::wire found::libcrypto found::nghttp2
