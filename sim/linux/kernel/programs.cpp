@@ -210,6 +210,7 @@ tl::expected<ProgramFile, ProgramError> find_program(Linux& os, const GuestThrea
   if (request.directory != AT_FDCWD && !request.path.starts_with('/')) {
     image.name = "/dev/fd/" + std::to_string(request.directory);
     if (!request.path.empty()) image.name += '/' + request.path;
+    // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): only a thread names a directory.
     is_reachable = !thread->process->files->all().at(request.directory).closes_on_exec;
   }
 

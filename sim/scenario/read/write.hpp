@@ -71,6 +71,7 @@ template <class T>
     Tree tree = key.write != nullptr ? key.write(value) : Tree{};
     if (tree.kind == Tree::Kind::null) continue;
     if (key.presence != Presence::optional || print_flow(tree) != print_flow(key.write(defaults))) {
+      // NOLINTNEXTLINE(clang-analyzer-cplusplus.Move): each turn has its own `tree`.
       out.set(key.name, std::move(tree));
     }
   }

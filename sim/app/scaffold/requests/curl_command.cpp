@@ -79,13 +79,12 @@ tl::expected<std::string, std::string> unquoted(std::string_view word) {
     const char next = at + 1 < word.size() ? word[at + 1] : ' ';
     if (c == quote || (quote == 0 && (c == '"' || c == '\''))) {
       quote = quote == 0 ? c : '\0';
-    } else if (quote == '\'') {
-      out += c;
-    } else if (c == '\\' &&
+    } else if (quote != '\'' && c == '\\' &&
                (quote == 0 || std::string_view("\"\\$`\n").find(next) != std::string_view::npos)) {
       if (word[++at] != '\n') out += next;
-    } else if (c == '`' || (c == '$' && (is_alnum(next) || next == '{' || next == '(' ||
-                                         next == '_' || (next == '\'' && quote == 0)))) {
+    } else if (quote != '\'' &&
+               (c == '`' || (c == '$' && (is_alnum(next) || next == '{' || next == '(' ||
+                                          next == '_' || (next == '\'' && quote == 0))))) {
       return tl::unexpected('`' + std::string(word) +
                             "` needs a shell to expand it; write its value instead");
     } else {

@@ -195,12 +195,11 @@ std::string RequestForm::unknown_placeholder(const std::vector<std::string>& kno
   return before_ ? before_->unknown_placeholder(known) : "";
 }
 
-Invocation RequestForm::with_token(Invocation invocation, history::Datum token) const {
+Invocation RequestForm::with_token(Invocation invocation, const history::Datum& token) const {
   if (token.is_nil() && without_token_) invocation.form = without_token_.get();
-  invocation.values.insert(invocation.values.begin(),
-                           {.name = token_,
-                            .value = token.is_nil() ? token_default_ : std::move(token),
-                            .is_token = true});
+  invocation.values.insert(
+      invocation.values.begin(),
+      {.name = token_, .value = token.is_nil() ? token_default_ : token, .is_token = true});
   return invocation;
 }
 

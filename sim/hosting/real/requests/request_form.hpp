@@ -130,7 +130,7 @@ class RequestForm {
   [[nodiscard]] const RequestForm* before() const { return before_.get(); }
   // The invocation of this form once that read has returned `token`, which is nil for a missing
   // key.
-  [[nodiscard]] Invocation with_token(Invocation invocation, history::Datum token) const;
+  [[nodiscard]] Invocation with_token(Invocation invocation, const history::Datum& token) const;
 
   ReplyRules rules;
   bool is_order = false;  // It is sent as a probe, but has an effect.

@@ -46,7 +46,7 @@ Tree as_lines(const Entry& param, Problems& problems) {
 }
 
 // The deepest entry of the path with which a problem starts, as in "`write.before` has ...".
-const Mark& mark_of_problem(const Tree& system, std::string_view says, const Mark& fallback) {
+Mark mark_of_problem(const Tree& system, std::string_view says, const Mark& fallback) {
   if (says.starts_with("on node-")) says.remove_prefix(says.find(' ', 3) + 1);
   if (!says.starts_with('`')) return fallback;
   const Mark* out = &fallback;
