@@ -9,8 +9,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "cluster"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cluster"))
 from support import Case, rejoin
 
 STORE = "/usr/bin/python3 -S stream_store.py"
@@ -34,7 +33,7 @@ def setUpModule():
     unittest.addModuleCleanup(folder.cleanup)
     FILES = Path(folder.name)
     for name in ("stream_store.py", "grpc_store.py", "kv.proto"):
-        shutil.copy(HERE / name, FILES)
+        shutil.copy(Path(__file__).with_name(name), FILES)
     for name in ("server", "client"):
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
                         "-subj", f"/CN={name}", "-addext", "subjectAltName=DNS:localhost",
