@@ -97,6 +97,8 @@ class Accountant {
   }
 
   [[nodiscard]] Result result_of_group(const TestRequest& group) const {
+    // Such a class stands for a condition of the run, which its draw has accounted for.
+    if (group.kind == RequestKind::fault_class && group.parts.empty()) return group.omission;
     RequestOutcome sum;
     for (const std::string& name : group.parts) {
       const RequestOutcome* const fault = ledger_.find(RequestKind::fault, name);

@@ -6,6 +6,7 @@
 #include "model/random.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
+#include "sim/scenario/read/nemesis/tolerances.hpp"
 
 namespace rejoin::sim {
 
@@ -102,6 +103,86 @@ bool draw_system(const Tree& file, std::uint64_t seed, SystemOptions& system,
   return varies_hardware;
 }
 
+// The classes may be picked, so this looks into every alternative.
+// NOLINTNEXTLINE(misc-no-recursion): the YAML reader limits the depth.
+bool names_class(const Tree& classes, std::string_view name) {
+  const auto names_it = [name](const Tree& each) { return names_class(each, name); };
+  return same_name(classes.text, name) || std::ranges::any_of(classes.items, names_it) ||
+         std::ranges::any_of(classes.entries, names_it, &Entry::value);
+}
+
+const Tree* nemesis_part(const Tree& file, std::string_view key) {
+  const Tree* const nemesis = file.find("nemesis");
+  return nemesis == nullptr ? nullptr : nemesis->find(key);
+}
+
+bool may_tolerate(const Tree& file, std::string_view name) {
+  const Tree* const classes = nemesis_part(file, "tolerates");
+  return classes != nullptr && names_class(*classes, name);
+}
+
+bool is_power_loss(const Step& step) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  if (inject == nullptr) return false;
+  const auto has = [inject](std::string_view name, std::string_view value) {
+    return inject->params.has(name) &&
+           rejoin::to_text(inject->params.all().find(name)->second) == value;
+  };
+  return has("of", "machine") || (inject->fault == "site-down" && has("mode", "crash"));
+}
+
+bool may_lose_power(const Tree& file, const Schedule& schedule) {
+  const Tree* const changes = nemesis_part(file, "faults");
+  for (const char* const name : {"power-loss", "cluster-power-loss"}) {
+    const Tree* const change = changes == nullptr ? nullptr : changes->find(name);
+    const bool is_off = change != nullptr && (change->text == "false" || change->text == "none");
+    if (may_tolerate(file, name) && !is_off) return true;
+  }
+  return std::ranges::any_of(schedule.timeline, is_power_loss);
+}
+
+std::optional<Omission> why_not_posix(const Tree& file, std::uint64_t seed,
+                                      const Schedule& schedule) {
+  using enum Omission::Cause;
+  const auto is_program = [](const SystemOptions* system) {
+    return has_trait(*system, &SystemSpec::is_program);
+  };
+  if (std::ranges::none_of(systems_in(schedule.cluster), is_program)) {
+    return Omission{settings, "no-file-system", "only unmodified programs have a file system",
+                    "remove it from `nemesis.tolerates`"};
+  }
+  if (states(file.find("disk"), "filesystem")) {
+    return Omission{settings, "filesystem-stated", "the file states its file system",
+                    "remove `disk.filesystem`"};
+  }
+  if (!may_lose_power(file, schedule)) {
+    return Omission{settings, "no-power-loss", "file systems differ only when the power fails",
+                    "add `power-loss` or `cluster-power-loss` to `nemesis.tolerates`"};
+  }
+  // The checkup has the picks of seed 1.
+  if (seed == 1 || choose(std::array{false, true}, seed, "machine.filesystem")) return std::nullopt;
+  return Omission{swarm, "ext4-drawn", "the seed drew ext4", "run more seeds"};
+}
+
+void draw_filesystem(const Tree& file, std::uint64_t seed, Schedule& schedule) {
+  if (!may_tolerate(file, kAnyFilesystem)) return;
+  std::vector<TestRequest>& requests = schedule.requests;
+  const auto is_class = [](const TestRequest& each) {
+    return each.kind == RequestKind::fault_class;
+  };
+  auto request = std::ranges::find_if(requests, [&](const TestRequest& each) {
+    return is_class(each) && each.name == kAnyFilesystem;
+  });
+  if (request == requests.end()) {
+    // Either the seed has picked other classes, or the run is an incident without a nemesis.
+    if (std::ranges::any_of(requests, is_class)) return;
+    request = requests.insert(
+        request, {.kind = RequestKind::fault_class, .name = std::string(kAnyFilesystem)});
+  }
+  request->omission = why_not_posix(file, seed, schedule);
+  if (!request->omission) schedule.disk.filesystem = Filesystem::posix;
+}
+
 }  // namespace
 }  // namespace machines
 
@@ -112,9 +193,16 @@ void draw_machines(const Tree& file, std::uint64_t seed, Schedule& schedule) {
   }
   for (Role& role : schedule.cluster.roles)
     (void)machines::draw_system(file, seed, role.system, role.name);
+  machines::draw_filesystem(file, seed, schedule);
+}
+
+bool draws_filesystem(const Tree& file) {
+  return machines::may_tolerate(file, kAnyFilesystem) &&
+         !machines::states(file.find("disk"), "filesystem");
 }
 
 bool draws_machine_setting(const Tree& file, const Schedule& schedule, std::string_view path) {
+  if (path == "disk.filesystem") return draws_filesystem(file);
   const auto varies = [&file](const SystemOptions* system) {
     return machines::seeds_that_vary(file, *system) != machines::Seeds::none;
   };

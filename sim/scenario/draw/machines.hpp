@@ -14,6 +14,9 @@ namespace rejoin::sim {
 
 void draw_machines(const Tree& file, std::uint64_t seed, Schedule& schedule);
 
+// Whether `nemesis.tolerates` has the class `any-filesystem`, and the file leaves it the choice.
+[[nodiscard]] bool draws_filesystem(const Tree& file);
+
 // Whether seeds of this file differ in the setting at that path, such as `disk.sync`.
 [[nodiscard]] bool draws_machine_setting(const Tree& file, const Schedule& schedule,
                                          std::string_view path);

@@ -51,6 +51,7 @@ const std::vector<ToleranceSpec>& tolerances() {
                     every: 2s..20s } })"},
       {"replacements", R"({
         replacement: { fault: restart, target: random, wipe: true, every: 2s..20s } })"},
+      {kAnyFilesystem, "{}"},
   };
   return all;
 }

@@ -14,6 +14,10 @@ struct ToleranceSpec {
   std::string_view faults;  // as `nemesis.faults` writes them
 };
 
+// This class has no faults. It lets the seed choose `disk.filesystem`
+// (sim/scenario/draw/machines.hpp).
+inline constexpr std::string_view kAnyFilesystem = "any-filesystem";
+
 [[nodiscard]] const std::vector<ToleranceSpec>& tolerances();
 [[nodiscard]] std::vector<std::string> tolerated_fault_names();
 // The presets, classes and settings that `expect.vacuous` may name if they are not exercised.
