@@ -29,6 +29,15 @@ std::string FailureHistory::text() const {
   return out;
 }
 
+std::string Ext4Runs::sentence() const {
+  const std::string numbers =
+      std::to_string(failed) + " of " + count_text(runs, "run") + " on ext4.";
+  return failed == 0
+             ? "It needs a file system that is weaker than ext4: it failed in " + numbers
+             : "It was found on a file system that is weaker than ext4, but it also failed in " +
+                   numbers;
+}
+
 std::vector<FailureGroup> all_groups(const CampaignRecord& record) {
   std::vector<FailureGroup> out = record.groups;
   out.insert(out.end(), record.undecided.begin(), record.undecided.end());
@@ -52,7 +61,12 @@ std::vector<std::string> never_judged(const CampaignRecord& record) {
 namespace {
 
 std::string why_undecided(const CampaignRecord& record) {
-  if (record.unknown == 0 || record.scope.undecided.empty()) return {};
+  if (record.scope.undecided.empty()) return {};
+  for (const CheckupResult& each : record.checkup.incidents) {
+    if (each.outcome == CheckupResult::Outcome::unknown)
+      return record.scope.why_undecided() + "; the first undecided incident is " + each.name;
+  }
+  if (record.unknown == 0) return {};
   return record.scope.why_undecided() + "; the first undecided seed is " +
          std::to_string(record.first_unknown);
 }
@@ -64,6 +78,7 @@ bool stays_undecided(const ReplayedFailure& saved) {
 
 bool is_undecided(const CampaignRecord& record) {
   return record.unknown != 0 || !record.undecided.empty() ||
+         record.checkup.count(CheckupResult::Outcome::unknown) != 0 ||
          std::ranges::any_of(record.replayed, stays_undecided);
 }
 
@@ -92,7 +107,8 @@ bool found_failure(const CampaignRecord& record) {
       std::any_of(record.replayed.begin(), record.replayed.end(), [](const ReplayedFailure& each) {
         return each.outcome != ReplayedFailure::Outcome::mended && !stays_undecided(each);
       });
-  return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still;
+  return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still ||
+         record.checkup.count(CheckupResult::Outcome::fail) != 0;
 }
 
 }  // namespace
@@ -105,7 +121,11 @@ SearchConclusion conclusion_of(const CampaignRecord& record) {
       .is_interrupted = record.interrupted && record.ran <= record.last_seed - record.first_seed,
       .has_failure = found_failure(record),
       .has_undecided = is_undecided(record),
-      .why_undecided = why_undecided(record)};
+      .why_undecided = why_undecided(record),
+      .incidents_ran = record.checkup.ran(),
+      .incidents_passed = record.checkup.count(CheckupResult::Outcome::pass),
+      .incidents_not_run = record.checkup.count(CheckupResult::Outcome::not_run)};
+  if (search.incidents_ran != 0) search.unit = "run";
   // Each run of a regression file has to prove something by itself, or it counts as a failure.
   if (record.is_regression) return decide_search(search);
   search.vacuous = record.vacuous;
@@ -128,7 +148,8 @@ std::string why_inconclusive(const CampaignRecord& record) {
 
 bool failed(const CampaignRecord& record) {
   const SearchVerdict verdict = conclusion_of(record).verdict;
-  return verdict == SearchVerdict::interrupted ? record.ran == 0 : verdict != SearchVerdict::pass;
+  return verdict == SearchVerdict::interrupted ? record.runs() == 0
+                                               : verdict != SearchVerdict::pass;
 }
 
 std::string verdict_of(const CampaignRecord& record) {

@@ -1,6 +1,7 @@
 // A campaign record: all that a campaign leaves behind. Reports read it and nothing else.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -17,6 +18,13 @@ namespace rejoin {
 // Takes the place of an invariant's name in the signature of a run whose verdict is UNKNOWN.
 inline constexpr const char* kUnknownFinding = "unknown";
 
+// A failure that was found on a drawn `posix` file system, run again on ext4.
+struct Ext4Runs {
+  std::uint32_t failed = 0;
+  std::uint32_t runs = 0;  // that had a result
+  [[nodiscard]] std::string sentence() const;
+};
+
 // Failures, or undecided seeds, with one signature.
 struct FailureGroup {
   std::string slug;  // of the signature, and of the folder
@@ -24,13 +32,15 @@ struct FailureGroup {
   std::string role;  // of the node concerned; may be empty
   std::string says;  // what broke in the first of them, as a sentence
   std::uint64_t first_seed = 0;
-  std::uint64_t count = 0;
-  std::string saved;      // file of the smallest schedule; empty when none could be saved
-  std::string shrunk_to;  // `3 nodes, 1 key, 2 faults, 4 steps (from ...)`; empty: not shrunk
-  std::string reproduce;  // the command that shows it again
-  bool mutant = false;    // the first seed ran a mutant, which `run --seed` does not repeat
-  std::string code{};     // of the violation; may be empty
-  ReportedCause cause{};  // It explains the run that `reproduce` makes.
+  std::uint64_t count = 0;  // of seeds; 0 if only the checkup showed it, and then no seed is first
+  std::string saved;        // file of the smallest schedule; empty when none could be saved
+  std::string shrunk_to;    // `3 nodes, 1 key, 2 faults, 4 steps (from ...)`; empty: not shrunk
+  std::string reproduce;    // the command that shows it again
+  bool mutant = false;      // the first seed ran a mutant, which `run --seed` does not repeat
+  std::string code{};       // of the violation; may be empty
+  ReportedCause cause{};    // It explains the run that `reproduce` makes.
+  std::vector<std::string> incidents{};  // those of the checkup that showed it, in order
+  std::optional<Ext4Runs> on_ext4{};
 };
 
 // A failure that an earlier campaign saved, run again before the first seed.
@@ -61,6 +71,7 @@ struct ReplayedFailure {
     bool is_weak = false;  // None fails, but that does not show a fix.
   };
   std::optional<Reseeded> reseeded{};
+  std::optional<Ext4Runs> on_ext4{};
 };
 
 // A saved failure that was not run, because it was found under other settings.
@@ -107,6 +118,43 @@ struct PlantedBug {
 struct Unreached {
   std::string what;  // `read during a repair`
   std::string how;   // what makes seeds come through it
+};
+
+// An incident of the checkup, which a search runs as it is written, before the seeds.
+struct CheckupResult {
+  enum class Outcome : std::uint8_t {
+    pass,
+    fail,
+    unknown,
+    vacuous,
+    left_out,  // The file does not tolerate it, or it does not apply.
+    not_run,   // The search stopped before it had a result.
+  };
+  std::string name;
+  std::string story;  // a clause, such as `a node returns after missing writes`
+  Outcome outcome = Outcome::not_run;
+  // The harm, or the reason for another outcome, in a few words. It is empty after a pass.
+  std::string brief{};
+  std::string says{};                // the same in full; for `left_out`, the remedy
+  std::string command{};             // runs it alone; empty if it was left out
+  std::vector<std::string> slugs{};  // of the failure groups that it belongs to
+
+  [[nodiscard]] bool has_run() const {
+    return outcome != Outcome::left_out && outcome != Outcome::not_run;
+  }
+};
+
+struct CheckupRecord {
+  std::vector<CheckupResult> incidents{};  // in order; empty if the search had no checkup
+  double seconds = 0;                      // real time
+
+  [[nodiscard]] std::uint64_t count(CheckupResult::Outcome outcome) const {
+    return static_cast<std::uint64_t>(
+        std::ranges::count(incidents, outcome, &CheckupResult::outcome));
+  }
+  [[nodiscard]] std::uint64_t ran() const {
+    return static_cast<std::uint64_t>(std::ranges::count_if(incidents, &CheckupResult::has_run));
+  }
 };
 
 struct CampaignRecord {
@@ -168,6 +216,13 @@ struct CampaignRecord {
   std::set<std::string> main_checks{};    // the main guarantees and workload checkers in `scope`
   std::string first_vacuous{};            // as in SearchFindings
   bool is_regression = false;  // It ran a file with its expectations, as `rejoin run` would.
+  // The incidents that ran count in `scope`, `events` and the totals of checks, faults and served
+  // operations, but in no number of seeds.
+  CheckupRecord checkup{};
+  std::optional<VerdictScope> seed_scope{};  // `scope` without the checkup, if there was one
+
+  // The seeds and the incidents of the checkup that have a result.
+  [[nodiscard]] std::uint64_t runs() const { return ran + checkup.ran(); }
 };
 
 // The failures, and then the groups of undecided seeds.

@@ -108,6 +108,8 @@ foreach(subject detectors incidents measurements operator_steps preload primary 
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
+rejoin_test("e2e/cluster: the checkup in the reports of a search" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/cluster/checkup_reports.py ${rejoin} Store)
 rejoin_test("e2e/cluster: excuses" TIER extended TARGETS rejoin-hunt
   COMMAND python3 -B ${here}/e2e/cluster/excuses.py $<TARGET_FILE:rejoin-hunt>)
 rejoin_test("e2e/cluster: excuses for outages" TIER extended TARGETS rejoin-hunt
@@ -302,8 +304,14 @@ if(REJOIN_REAL)
   endforeach()
   rejoin_test("e2e/servers: outages of external systems" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
+  rejoin_test("e2e/servers: failures that need a weaker file system than ext4" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/cluster/checkup_reports.py ${rejoin} Filesystems)
   rejoin_test("e2e/servers: lasting harm to external systems" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/lasting_harm.py ${rejoin})
+  rejoin_test("e2e/servers: leaks and needless traffic" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/resources.py ${rejoin} Mistakes)
+  rejoin_test("e2e/servers: growth and traffic that look like mistakes" TIER nightly TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/resources.py ${rejoin} Lookalikes)
   rejoin_test("e2e/servers: the example drivers name what they cannot do" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/drivers.py ${rejoin} Causes)
   rejoin_test("e2e/servers: the SQL driver serves the models" TIER nightly TARGETS rejoin
@@ -317,7 +325,7 @@ if(REJOIN_REAL)
       PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/own_server.py ${rejoin} ${subject})
   endforeach()
   rejoin_test("e2e/servers: sharding, owners and claims of repair" TIER default TARGETS rejoin
-    COMMAND python3 -B ${here}/e2e/servers/sharding.py ${rejoin} Ownership Claims Hosted BadInput)
+    COMMAND python3 -B ${here}/e2e/servers/sharding.py ${rejoin} Ownership Claims Gains Hosted BadInput)
   rejoin_test("e2e/servers: sharding, departures and guards" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/sharding_members.py ${rejoin})
   rejoin_test("e2e/servers: sharding, the forms of answers" TIER extended TARGETS rejoin

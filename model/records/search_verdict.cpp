@@ -2,6 +2,8 @@
 
 #include <optional>
 
+#include "model/listing.hpp"
+
 namespace rejoin {
 
 namespace {
@@ -41,7 +43,9 @@ std::optional<Diagnosis> lack_of_evidence(const SearchFindings& search) {
   }
   if (const std::string gaps = search.requests.gaps(); !gaps.empty())
     return {{"not-exercised", gaps + anywhere}};
-  if (search.ran == 0 || search.vacuous != search.ran) return std::nullopt;
+  if (search.ran + search.incidents_ran == 0 || search.vacuous != search.ran ||
+      search.incidents_passed != 0)
+    return std::nullopt;
   // The report names each unreached goal, which the example would only repeat.
   return {{"no-evidence",
            "every " + search.unit + " is vacuous" + (search.has_unreached_goal ? "" : example)}};
@@ -69,7 +73,13 @@ SearchConclusion decide_search(const SearchFindings& search) {
   using enum SearchVerdict;
   if (search.broke_off) return {fail, {"broke-off", "the search stopped early: " + search.stopped}};
   if (search.has_failure) return {fail, {"failed"}};
-  if (search.ran == 0 && !search.stopped.empty()) {
+  if (search.incidents_not_run != 0) {
+    return {search.is_interrupted ? interrupted : unknown,
+            {"checkup-unfinished",
+             "the checkup is unfinished: " + count_text(search.incidents_not_run, "incident") +
+                 " did not run"}};
+  }
+  if (search.ran + search.incidents_ran == 0 && !search.stopped.empty()) {
     return {search.is_interrupted  ? interrupted
             : search.has_undecided ? unknown
                                    : fail,

@@ -32,6 +32,10 @@ struct SearchFindings {
   RequestLedger requests{};
   // No run satisfied some assertion, completed some command, or checked some listed invariant.
   bool has_unreached_goal = false;
+  // The incidents of a checkup are not among `ran`.
+  std::uint64_t incidents_ran = 0;
+  std::uint64_t incidents_passed = 0;
+  std::uint64_t incidents_not_run = 0;  // The search stopped before they had a result.
 };
 
 struct SearchConclusion {

@@ -12,7 +12,8 @@ namespace rejoin::reports {
 struct CampaignTextOptions {
   bool colour = false;
   std::size_t width = 100;
-  std::size_t files = 1;  // the number of summaries that share the screen
+  std::size_t files = 1;        // the number of summaries that share the screen
+  bool repeats_checkup = true;  // False if its lines were printed while it ran.
 };
 
 // The full report: each failure with its command, the coverage tables, and the verdict.
@@ -27,7 +28,8 @@ struct CampaignTextOptions {
                                            const CampaignTextOptions& options);
 // One object, or an array for several records.
 [[nodiscard]] std::string campaign_json(const std::vector<CampaignRecord>& records);
-// JUnit XML: a suite for each scenario, a case for each failure, and one for all passing seeds.
+// JUnit XML: a suite for each scenario, a case for each failure and each incident of the checkup,
+// and one for all passing seeds.
 [[nodiscard]] std::string campaign_junit(const std::vector<CampaignRecord>& records);
 // GitHub Actions annotations. GitHub shows ten for a step, so the tenth counts the rest.
 [[nodiscard]] std::string campaign_github(const std::vector<CampaignRecord>& records);

@@ -31,7 +31,7 @@ std::set<std::string> brief_rows(const CampaignRecord& record) {
 
 Table table_of_checks(const CampaignRecord& record, const VerdictScope::Runs& rows) {
   const VerdictScope& scope = record.scope;
-  Table out{{{"invariant"}, {"seeds", Align::right}, {"share", Align::right}}};
+  Table out{{{"invariant"}, {run_noun(record) + "s", Align::right}, {"share", Align::right}}};
   const bool has_withdrawn = std::ranges::any_of(
       rows, [&scope](const auto& row) { return scope.withdrawn.contains(row.first); });
   if (has_withdrawn) out.columns.push_back({"partly or fully withdrawn", Align::right});
@@ -43,14 +43,15 @@ Table table_of_checks(const CampaignRecord& record, const VerdictScope::Runs& ro
     if (!has_withdrawn) continue;
     const auto gap = scope.withdrawn.find(name);
     out.rows.back().push_back(
-        {seed_share(gap == scope.withdrawn.end() ? 0 : gap->second.runs, record.ran)});
+        {seed_share(gap == scope.withdrawn.end() ? 0 : gap->second.runs, record.runs())});
   }
   return out;
 }
 
-std::string periodic_warning(const VerdictScope& scope) {
+std::string periodic_warning(const CampaignRecord& record) {
+  const VerdictScope& scope = record.scope;
   if (!is_rare(scope.runs_with_pass, scope.periodic_runs)) return "";
-  const std::string seeds = counted(scope.periodic_runs, "seed");
+  const std::string seeds = counted(scope.periodic_runs, run_noun(record));
   return (scope.runs_with_pass == 0
               ? "no periodic pass ran in the " + seeds
               : "a periodic pass ran in only " + grouped(scope.runs_with_pass) + " of " + seeds) +
@@ -66,18 +67,18 @@ std::string rare_checks_warning(const CampaignRecord& record) {
   const Texts never = never_judged(record);  // These fail the search, with their own message.
   std::string names;
   bool precedes_faults = false;
-  for (const auto& [name, seeds] : checked_in(record)) {
+  for (const auto& [name, seeds] : checked_in(scope)) {
     if (!scope.listed.contains(name) || !is_rare(seeds, scope.counted_runs) ||
         std::ranges::count(never, name) != 0)
       continue;
-    append_item(names, fmt::format("{} ({})", name, counted(seeds, "seed")));
+    append_item(names, fmt::format("{} ({})", name, counted(seeds, run_noun(record))));
     precedes_faults |=
         scope.checked.contains(name) && !is_rare(scope.checked.at(name), scope.counted_runs);
   }
   if (names.empty()) return "";
   const bool has_nemesis =
       std::ranges::count(scope.requests.outcomes, RequestKind::fault, &RequestOutcome::kind) != 0;
-  return fmt::format("under {}% of the seeds checked {}{}.{}", kRarePercent, names,
+  return fmt::format("under {}% of the {}s checked {}{}.{}", kRarePercent, run_noun(record), names,
                      scope.faulted_runs == 0 ? "" : " after a fault",
                      has_nemesis && precedes_faults
                          ? " Lower `nemesis.from`, so that faults meet the workload."
@@ -86,8 +87,7 @@ std::string rare_checks_warning(const CampaignRecord& record) {
 
 }  // namespace
 
-VerdictScope::Runs checked_in(const CampaignRecord& record) {
-  const VerdictScope& scope = record.scope;
+VerdictScope::Runs checked_in(const VerdictScope& scope) {
   if (scope.counted_runs == 0) return {};
   VerdictScope::Runs out = scope.faulted_runs == 0 ? scope.checked : scope.checked_after_fault;
   for (const auto& each : scope.checked) out.try_emplace(each.first, 0);
@@ -98,9 +98,10 @@ VerdictScope::Runs checked_in(const CampaignRecord& record) {
 
 CheckedReport checked_report(const CampaignRecord& record, bool brief) {
   const VerdictScope& scope = record.scope;
-  const ScopeReport sentences{record.judged, scope, record.ran};
+  const ScopeReport sentences{record.judged, scope, record.runs(),
+                              record.checkup.ran() == 0 ? "seeds" : "runs"};
   const Texts notes = brief ? sentences.brief_gaps() : sentences.gaps(ScopeReport::Detail::codes);
-  VerdictScope::Runs rows = checked_in(record);
+  VerdictScope::Runs rows = checked_in(scope);
   const std::size_t invariants = rows.size();
   if (brief) {
     const std::set<std::string> shown = brief_rows(record);
@@ -112,8 +113,8 @@ CheckedReport checked_report(const CampaignRecord& record, bool brief) {
   CheckedReport out{.caption = scope.faulted_runs == 0 ? "Checked with no fault in effect"
                                                        : "Checked after a fault took effect",
                     .table = table_of_checks(record, rows)};
-  if (scope.counted_runs != record.ran)
-    out.caption += ", in the " + counted(scope.counted_runs, "seed") + " with counts";
+  if (scope.counted_runs != record.runs())
+    out.caption += ", in the " + counted(scope.counted_runs, run_noun(record)) + " with counts";
   const auto with_share = [&scope](const auto& row) {
     return row.first + " " + seed_share(row.second, scope.counted_runs);
   };
@@ -134,7 +135,7 @@ void add_checked_table(Page& page, const CheckedReport& report) {
 }
 
 Texts coverage_warnings(const CampaignRecord& record) {
-  Texts out = {periodic_warning(record.scope), rare_checks_warning(record)};
+  Texts out = {periodic_warning(record), rare_checks_warning(record)};
   std::erase(out, "");
   return out;
 }

@@ -1,7 +1,7 @@
 // How much a search has checked, in the same table and words for every format.
 //
 // Shares are of VerdictScope::counted_runs. A seed without counts, such as one that an older
-// version stored, is left out of them.
+// version stored, is left out of them. The incidents of a checkup are among them.
 #pragma once
 
 #include <string>
@@ -11,9 +11,9 @@
 
 namespace rejoin::reports::campaign_report {
 
-// By invariant: the seeds that checked it after a fault took effect. If no fault took effect in any
-// seed, the seeds that checked it at all.
-[[nodiscard]] VerdictScope::Runs checked_in(const CampaignRecord& record);
+// By invariant: the runs that checked it after a fault took effect. If no fault took effect in any
+// run, the runs that checked it at all.
+[[nodiscard]] VerdictScope::Runs checked_in(const VerdictScope& scope);
 
 struct CheckedReport {
   std::string caption{};  // says which seeds count; has no final punctuation

@@ -6,6 +6,7 @@
 
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
+#include "reports/campaign/checkup.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
 #include "reports/requests.hpp"
@@ -39,12 +40,31 @@ std::string markdown_groups(const std::string& title, const std::vector<FailureG
   std::string out =
       "| " + title + " | seeds | first seed | shrunk to | reproduce |\n|---|--:|--:|---|---|\n";
   for (const FailureGroup& group : groups) {
+    const std::string first = group.count == 0
+                                  ? markdown_cell("incident " + group.incidents.front())
+                                  : std::to_string(group.first_seed);
     out += fmt::format("| {} | {} | {} | {} | {} |\n",
                        markdown_cell(group.what == kUnknownFinding ? group.says : group.what),
-                       grouped(group.count), group.first_seed, markdown_cell(group.shrunk_to),
+                       grouped(group.count), first, markdown_cell(group.shrunk_to),
                        markdown_code(group.reproduce));
   }
   return out + '\n';
+}
+
+std::string markdown_checkup(const CheckupRecord& checkup) {
+  std::string rows;
+  for (const CheckupResult& each : checkup.incidents) {
+    if (each.outcome == CheckupResult::Outcome::left_out) continue;
+    const bool has_passed = each.outcome == CheckupResult::Outcome::pass;
+    rows += fmt::format("| {} | {}{} | {} |\n", markdown_cell(each.story),
+                        has_passed ? "ok" : "**" + outcome_word(each.outcome) + "**",
+                        each.brief.empty() ? "" : " " + markdown_cell(each.brief),
+                        markdown_code(each.command));
+  }
+  const std::string left_out = left_out_text(checkup, true);
+  return (rows.empty() ? ""
+                       : "| checkup | result | run it alone |\n|---|---|---|\n" + rows + '\n') +
+         (left_out.empty() ? "" : left_out + "\n\n");
 }
 
 std::string markdown_checked(const CheckedReport& checked) {
@@ -79,10 +99,12 @@ std::string markdown_of(const CampaignRecord& record) {
     important.push_back(each);
   for (const std::string& each : coverage_warnings(record)) important.push_back("Warning: " + each);
   for (const std::string& each : important) out += fmt::format("**{}**\n\n", markdown_cell(each));
+  out += markdown_checkup(record.checkup);
   out += markdown_groups("failure", record.groups) + markdown_groups("undecided", record.undecided);
-  std::set<std::string> causes;  // A seed may have found a saved failure again.
+  std::set<Texts> causes;  // A seed may have found a saved failure again.
   for (const Problem& each : problems_of(record)) {
-    if (each.paragraphs == 1 || !causes.insert(each.block[each.paragraphs - 1]).second) continue;
+    const auto end = each.block.begin() + static_cast<std::ptrdiff_t>(each.paragraphs);
+    if (each.paragraphs == 1 || !causes.emplace(each.block.begin() + 1, end).second) continue;
     for (std::size_t i = 0; i < each.paragraphs; ++i) out += markdown_cell(each.block[i]) + "\n\n";
   }
   const CheckedReport checked = checked_report(record, true);

@@ -6,6 +6,7 @@
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/campaign/checked.hpp"
+#include "reports/campaign/checkup.hpp"
 #include "reports/campaign/project_history.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
@@ -29,11 +30,30 @@ Json skipped_json(const SkippedFailure& each) {
   return {{"signature", each.slug}, {"folder", each.folder}, {"why", each.why}};
 }
 
+Json incident_json(const CheckupResult& each) {
+  return {{"name", each.name},
+          {"story", each.story},
+          {"outcome", outcome_name(each.outcome)},
+          {"brief", each.brief},
+          {"says", reason_of(each)},
+          {"signatures", each.slugs},
+          {"reproduce", each.command}};
+}
+
+Json first_seed_json(const FailureGroup& group) {
+  return group.count == 0 && !group.incidents.empty() ? Json() : Json(group.first_seed);
+}
+
 Json record_json(const CampaignRecord& record) {
+  const VerdictScope& of_seeds = record.seed_scope ? *record.seed_scope : record.scope;
   const auto with_details = [&record](const auto& failure, Json out) {
     const FailureHistory history = history_in(record, failure.slug);
     out["returned"] = history.has_returned();
     out["history"] = array_of(history.turns, turn_json);
+    const std::optional<Ext4Runs>& ext4 = failure.on_ext4;
+    out["on_ext4"] =
+        ext4 ? Json{{"failed", ext4->failed}, {"runs", ext4->runs}, {"says", ext4->sentence()}}
+             : Json();
     return with_cause(std::move(out), failure.cause);
   };
   const auto group_json = [&](const FailureGroup& group) {
@@ -42,7 +62,8 @@ Json record_json(const CampaignRecord& record) {
                                 {"code", group.code},
                                 {"role", group.role},
                                 {"says", group.says},
-                                {"first_seed", group.first_seed},
+                                {"incidents", group.incidents},
+                                {"first_seed", first_seed_json(group)},
                                 {"mutant", group.mutant},
                                 {"count", group.count},
                                 {"saved", group.saved},
@@ -87,24 +108,25 @@ Json record_json(const CampaignRecord& record) {
           {"failed", record.failed},
           {"unknown", record.unknown},
           {"why_inconclusive", why_inconclusive(record)},
-          {"scope", ScopeReport{record.judged, record.scope, record.ran}.json()},
+          {"scope", ScopeReport{record.judged, record.scope, record.runs()}.json()},
           {"simulation_version", kSimulationVersion},
           {"left_ran", record.left_ran},
           {"left_failed", record.left_failed},
           {"events", record.events},
-          {"wall_seconds", record.seconds},
+          {"wall_seconds", record.checkup.seconds + record.seconds},
           {"stopped", record.stopped},
+          {"checkup", array_of(record.checkup.incidents, incident_json)},
           {"failures", array_of(record.groups, group_json)},
           {"undecided", array_of(record.undecided, group_json)},
           {"replayed", array_of(record.replayed, replayed_json)},
           {"not_replayed", array_of(record.not_replayed, skipped_json)},
           {"judged", record.judged},
-          {"checked_in", checked_in(record)},
+          {"checked_in", checked_in(of_seeds)},
           {"seeds_with",
-           {{"counts", record.scope.counted_runs},
-            {"fault", record.scope.faulted_runs},
-            {"periodic_repair", record.scope.periodic_runs},
-            {"periodic_pass", record.scope.runs_with_pass}}},
+           {{"counts", of_seeds.counted_runs},
+            {"fault", of_seeds.faulted_runs},
+            {"periodic_repair", of_seeds.periodic_runs},
+            {"periodic_pass", of_seeds.runs_with_pass}}},
           {"injected", record.injected},
           {"missed", record.missed},
           {"served", record.served},
@@ -125,8 +147,9 @@ Json page_failure_json(const FailureGroup& group) {
   return {{"signature", group.slug},
           {"invariant", group.what},
           {"says", symptom_above(group.cause, group.says)},
-          {"cause", cause_paragraphs(group.cause)},
+          {"cause", explanation_of(group.cause, group.on_ext4)},
           {"seeds", group.count},
+          {"incidents", group.incidents},
           {"first", group.first_seed},
           {"mutant", group.mutant},
           {"file", group.saved},
@@ -141,7 +164,7 @@ Json page_replayed_json(const CampaignRecord& record) {
     if (each.reproduce.empty()) continue;
     out.push_back({{"signature", each.slug},
                    {"says", symptom_above(each.cause, each.says)},
-                   {"cause", cause_paragraphs(each.cause)},
+                   {"cause", explanation_of(each.cause, each.on_ext4)},
                    {"file", each.file},
                    {"command", each.reproduce}});
   }
@@ -220,6 +243,7 @@ Json page_json(const CampaignRecord& record, std::string_view version) {
           {"why_inconclusive", record.broke_off ? "" : why_inconclusive(record)},
           {"verdict", verdict_of(record)},
           {"regressions", regressions},
+          {"checkup", array_of(record.checkup.incidents, incident_json)},
           {"replayed", page_replayed_json(record)},
           {"unknown", record.unknown},
           {"checked", checked_json(checked_report(record, true))},

@@ -7,6 +7,7 @@
 #include "model/release.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
+#include "reports/campaign/checkup.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
 #include "reports/requests.hpp"
@@ -35,20 +36,47 @@ struct Suite {
                        xml_text(unique_name(title, cases)), xml_text(file),
                        content.empty() ? "/>" : ">\n      " + content + "\n    </testcase>");
   }
+  void add_skipped(const std::string& title, const std::string& file, const std::string& message) {
+    ++skipped;
+    add(title, file, fmt::format("<skipped message=\"{}\"/>", xml_text(message)));
+  }
+  void add_failure(const Problem& problem) {
+    ++failures;
+    add(problem.name, problem.file,
+        fmt::format("<failure type=\"{}\" message=\"{}\">{}</failure>", xml_text(problem.type),
+                    xml_text(problem.message),
+                    xml_text(fmt::format("{}\n", fmt::join(problem.block, "\n")))));
+  }
 };
+
+void add_incident(Suite& suite, const CampaignRecord& record, const CheckupResult& incident) {
+  using enum CheckupResult::Outcome;
+  const std::string name = "checkup: " + incident.name;
+  if (incident.outcome == pass) return suite.add(name, record.file);
+  if (incident.outcome != fail && incident.outcome != unknown)
+    return suite.add_skipped(name, record.file, reason_of(incident));
+  Problem problem{
+      name,
+      record.file,
+      kUnknownFinding,
+      {},
+      incident.story + ": " + incident.brief,
+      {reason_of(incident), fmt::format("{:<{}}{}", "reproduce", kLabelWidth, incident.command)}};
+  for (const FailureGroup& group : all_groups(record)) {
+    if (std::ranges::count(incident.slugs, group.slug) == 0) continue;
+    if (group.slug == incident.slugs.front()) problem.type = group.what;
+    if (!group.saved.empty())
+      problem.block.push_back(fmt::format("{:<{}}{}", "saved", kLabelWidth, group.saved));
+  }
+  suite.add_failure(problem);
+}
 
 void add_cases(Suite& suite, const CampaignRecord& record) {
   const auto skip = [&](const std::string& title, const std::string& message) {
-    ++suite.skipped;
-    suite.add(title, record.file, fmt::format("<skipped message=\"{}\"/>", xml_text(message)));
+    suite.add_skipped(title, record.file, message);
   };
-  for (const Problem& each : problems_of(record)) {
-    ++suite.failures;
-    suite.add(each.name, each.file,
-              fmt::format("<failure type=\"{}\" message=\"{}\">{}</failure>", xml_text(each.type),
-                          xml_text(each.message),
-                          xml_text(fmt::format("{}\n", fmt::join(each.block, "\n")))));
-  }
+  for (const CheckupResult& each : record.checkup.incidents) add_incident(suite, record, each);
+  for (const Problem& each : problems_of(record)) suite.add_failure(each);
   for (const ReplayedFailure& each : record.replayed) {
     if (each.is_outdated) {
       skip("saved: " + each.slug, each.says);
@@ -100,7 +128,7 @@ std::string campaign_junit(const std::vector<CampaignRecord>& records) {
         "  <testsuite name=\"{}\" file=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"0\" "
         "skipped=\"{}\" time=\"{:.3f}\">\n{}  </testsuite>\n",
         xml_text(suite.name), xml_text(record.file), suite.cases.size(), suite.failures,
-        suite.skipped, record.seconds, suite.xml);
+        suite.skipped, record.checkup.seconds + record.seconds, suite.xml);
     tests += suite.cases.size();
     failures += suite.failures;
   }

@@ -71,7 +71,8 @@ void add_failure(Page& page, const PastFailure& failure, bool details) {
     std::uint64_t seeds = 0;
     for (const auto& [campaign, count] : failure.seeds) seeds += count;
     page.paragraph(failure.says, 13);
-    line("seen", counted(seeds, "seed") + " in " + counted(failure.seeds.size(), "campaign"));
+    const std::string runs = seeds == 0 ? "by the checkup or a replay" : counted(seeds, "seed");
+    line("seen", runs + " in " + counted(failure.seeds.size(), "campaign"));
   }
   line("history", failure.history.text());
   line("smallest", failure.file);

@@ -6,6 +6,7 @@
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
+#include "reports/campaign/checkup.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/requests.hpp"
 #include "reports/terminal/screen.hpp"
@@ -63,8 +64,14 @@ void add_groups(Page& page, const CampaignRecord& record, std::string_view title
   if (groups.empty()) return;
   page.section(title);
   Table found{{{"seeds", Align::right}, {"first", Align::right}, {"signature"}}};
+  const bool has_checkup = record.checkup.ran() != 0;
+  if (has_checkup) found.columns.insert(found.columns.begin(), {"incidents", Align::right});
   for (const FailureGroup& each : groups) {
-    found.rows.push_back({{grouped(each.count)}, {std::to_string(each.first_seed)}, {each.slug}});
+    std::vector<Cell>& row = found.rows.emplace_back();
+    if (has_checkup) row.push_back({std::to_string(each.incidents.size())});
+    row.insert(row.end(), {{grouped(each.count)},
+                           {each.count == 0 ? "-" : std::to_string(each.first_seed)},
+                           {each.slug}});
   }
   page.table(found);
   for (const FailureGroup& each : groups) add_block(page, problem_of(record, each));
@@ -189,7 +196,7 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   constexpr std::size_t kSpeedWidth = 14;
   const std::size_t room = options.width - 2;
   const std::string head = headline.substr(0, headline.rfind(", ") + 1);
-  if (record.seconds > 0 && wrap(head, room).back().size() + kSpeedWidth > room) {
+  if (has_speed(record) && wrap(head, room).back().size() + kSpeedWidth > room) {
     add({head}, paint);
     page.paragraph(headline.substr(head.size() + 1), 2, 2, paint);
   } else {
@@ -200,7 +207,11 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
       !why.empty() && (verdict == "VACUOUS" || verdict == "UNKNOWN")) {
     reasons.push_back(upper_case(why.substr(0, 1)) + why.substr(1) + ".");
   }
-  if (!record.stopped.empty()) reasons.push_back("Stopped early: " + record.stopped + ".");
+  if (!record.stopped.empty()) {
+    const bool is_only_checkup = verdict == "PASS" && record.ran == 0;
+    reasons.push_back("Stopped early: " + record.stopped + "." +
+                      (is_only_checkup ? " The checkup passed, but no seed had ended." : ""));
+  }
   for (const std::string& name : never_judged(record)) {
     reasons.push_back((verdict == "VACUOUS" ? "Not exercised: " : "Failed: ") +
                       never_judged_text(record, name) + ".");
@@ -262,7 +273,7 @@ std::vector<Entry> entries_of(const CampaignRecord& record) {
   for (const FailureGroup& each : groups) {
     const char* const result = each.what == kUnknownFinding ? "is undecided" : "failed";
     out.push_back({problem_of(record, each),
-                   fmt::format("{} {} in {}", each.slug, result, counted(each.count, "seed"))});
+                   fmt::format("{} {} in {}", each.slug, result, occurrences_text(each))});
   }
   for (const ReplayedFailure& each : record.replayed) {
     const Problem problem = problem_of(record, each);
@@ -319,8 +330,10 @@ std::string next_text(const CampaignRecord& record, const CampaignTextOptions& o
 std::string campaign_text(const CampaignRecord& record, const CampaignTextOptions& options) {
   Page page(options.width, options.colour);
   campaign_report::add_saved(page, record);
+  campaign_report::add_checkup(page, record.checkup, options.repeats_checkup);
   campaign_report::add_groups(page, record, "Failures", record.groups);
-  campaign_report::add_groups(page, record, "Undecided seeds", record.undecided);
+  campaign_report::add_groups(page, record, "Undecided " + campaign_report::run_noun(record) + "s",
+                              record.undecided);
   campaign_report::add_coverage(page, record);
   if (!record.warnings.empty()) page.section("Warnings (the first of each kind)");
   for (const std::string& each : record.warnings) page.paragraph("- " + each, 2, 4, Paint::warn);

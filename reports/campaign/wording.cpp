@@ -7,6 +7,7 @@
 
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
+#include "reports/campaign/checkup.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
@@ -14,11 +15,12 @@
 namespace rejoin::reports {
 
 std::string never_judged_text(const CampaignRecord& record, const std::string& invariant) {
-  if (invariant.starts_with("step \"")) return "no seed completed " + invariant;
-  if (is_search_goal(invariant)) return "no seed satisfied the assertion " + invariant;
+  const std::string run = campaign_report::run_noun(record);
+  if (invariant.starts_with("step \"")) return "no " + run + " completed " + invariant;
+  if (is_search_goal(invariant)) return "no " + run + " satisfied the assertion " + invariant;
   const auto why = record.unjudged.find(invariant);
   const bool is_known = why != record.unjudged.end() && !why->second.empty();
-  return invariant + " had nothing to check in any seed" +
+  return invariant + " had nothing to check in any " + run +
          (is_known ? " (for example, " + why->second + ")" : "");
 }
 
@@ -28,14 +30,13 @@ namespace {
 using Replay = ReplayedFailure::Outcome;
 
 // Adds the fields that have a value, and then the history of the failure.
-Problem with_block(Problem problem, const CampaignRecord& record, const std::string& slug,
-                   const ReportedCause& cause,
+Problem with_block(Problem problem, const CampaignRecord& record, const auto& failure,
                    std::vector<std::pair<std::string, std::string>> fields) {
-  const FailureHistory history = history_in(record, slug);
+  const FailureHistory history = history_in(record, failure.slug);
   fields.emplace_back("project", record.project_commit);
   fields.emplace_back(history.has_returned() ? "regression" : "history", history.text());
-  problem.message = symptom_above(cause, problem.message);
-  problem.block = cause_paragraphs(cause);
+  problem.message = symptom_above(failure.cause, problem.message);
+  problem.block = explanation_of(failure.cause, failure.on_ext4);
   problem.block.insert(problem.block.begin(), titled_sentence(problem.type, problem.message));
   problem.paragraphs = problem.block.size();
   for (const auto& [label, value] : fields) {
@@ -58,16 +59,33 @@ std::string seeds_text(const CampaignRecord& record) {
 
 }  // namespace
 
+Texts explanation_of(const ReportedCause& cause, const std::optional<Ext4Runs>& on_ext4) {
+  Texts out = cause_paragraphs(cause);
+  if (on_ext4) out.push_back(on_ext4->sentence());
+  return out;
+}
+
+std::string occurrences_text(const FailureGroup& group) {
+  if (group.incidents.empty()) return counted(group.count, "seed");
+  return counted(group.incidents.size(), "incident") +
+         (group.count == 0 ? "" : " and " + counted(group.count, "seed"));
+}
+
+std::string run_noun(const CampaignRecord& record) {
+  return record.checkup.ran() == 0 ? "seed" : "run";
+}
+
 Problem problem_of(const CampaignRecord& record, const FailureGroup& group) {
-  std::string seed = std::to_string(group.first_seed);
+  constexpr std::size_t kIncidentsShown = 3;
+  std::string seed = group.count == 0 ? "" : std::to_string(group.first_seed);
   if (group.mutant) seed += " (a mutated schedule: only the saved file reproduces it)";
   if (group.count > 1) seed += fmt::format(", the first of {}", group.count);
-  const std::string title = fmt::format("{} ({})", group.what, counted(group.count, "seed"));
-  return with_block({group.slug, record.file, group.what, title, group.says, {}}, record,
-                    group.slug, group.cause,
+  const std::string title = fmt::format("{} ({})", group.what, occurrences_text(group));
+  return with_block({group.slug, record.file, group.what, title, group.says, {}}, record, group,
                     {{"shrunk to", group.shrunk_to},
                      {"saved", group.saved},
                      {"reproduce", group.reproduce},
+                     {"incident", first_items(group.incidents, kIncidentsShown)},
                      {"seed", seed},
                      {"commit", record.commit.empty() ? "" : record.commit + " (of rejoin)"}});
 }
@@ -87,8 +105,7 @@ Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {
         runs->is_weak ? ": no proof of a fix" : "");
   }
   return with_block(
-      {"saved: " + saved.slug, saved.file, title, title, saved.says, {}}, record, saved.slug,
-      saved.cause,
+      {"saved: " + saved.slug, saved.file, title, title, saved.says, {}}, record, saved,
       {{"shrunk to", saved.shrunk_to}, {"saved", saved.file}, {"reproduce", saved.reproduce}});
 }
 
@@ -135,11 +152,17 @@ std::string outcome_name(ReplayedFailure::Outcome outcome) {
   return "no longer fits";
 }
 
+bool has_speed(const CampaignRecord& record) {
+  return record.seconds > 0 && (record.ran != 0 || checkup_totals(record.checkup).empty());
+}
+
 std::string result_text(const CampaignRecord& record) {
   std::string out = fmt::format("{}: {} of {} failed", seeds_text(record), grouped(record.failed),
                                 counted(record.ran, "seed"));
   if (record.unknown != 0) out += fmt::format(", {} undecided", grouped(record.unknown));
   if (record.vacuous != 0) out += fmt::format(", {} proved nothing", grouped(record.vacuous));
+  if (const std::string checkup = checkup_totals(record.checkup); !checkup.empty())
+    out = "checkup: " + checkup + "; " + (record.ran == 0 ? "no seed has a result" : out);
   const auto still = std::ranges::count_if(record.replayed, [](const ReplayedFailure& each) {
     return each.outcome == Replay::fails || each.outcome == Replay::differs;
   });
@@ -150,8 +173,7 @@ std::string result_text(const CampaignRecord& record) {
                        grouped(record.left_failed), grouped(record.left_ran));
   }
   const double rate = per_second(record);
-  return record.seconds > 0 ? fmt::format("{}, {:.{}f} seeds/s", out, rate, rate < 10 ? 1 : 0)
-                            : out;
+  return has_speed(record) ? fmt::format("{}, {:.{}f} seeds/s", out, rate, rate < 10 ? 1 : 0) : out;
 }
 
 Texts regression_texts(const CampaignRecord& record) {

@@ -23,6 +23,13 @@ struct Problem {
 };
 [[nodiscard]] Problem problem_of(const CampaignRecord& record, const FailureGroup& group);
 [[nodiscard]] Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved);
+// The paragraphs that give the cause of a failure, and say whether ext4 has it too.
+[[nodiscard]] Texts explanation_of(const ReportedCause& cause,
+                                   const std::optional<Ext4Runs>& on_ext4);
+// `4 seeds`, `2 incidents`, or `2 incidents and 4 seeds`.
+[[nodiscard]] std::string occurrences_text(const FailureGroup& group);
+// The word for one run in a count that includes the checkup: `seed`, or `run` if there was one.
+[[nodiscard]] std::string run_noun(const CampaignRecord& record);
 // New failures, saved ones that are not fixed, unchecked invariants, and an inconclusive search.
 [[nodiscard]] std::vector<Problem> problems_of(const CampaignRecord& record);
 
@@ -35,6 +42,8 @@ struct Problem {
 [[nodiscard]] std::string outcome_name(ReplayedFailure::Outcome outcome);
 // `seeds 1..2000: 4 of 2,000 seeds failed, 1,050 proved nothing, 250 seeds/s`.
 [[nodiscard]] std::string result_text(const CampaignRecord& record);
+// Whether result_text ends with the seeds per second.
+[[nodiscard]] bool has_speed(const CampaignRecord& record);
 [[nodiscard]] Texts regression_texts(const CampaignRecord& record);
 [[nodiscard]] std::string unreached_text(const Unreached& unreached);
 // The saved failures that were skipped, and the command that deletes them.

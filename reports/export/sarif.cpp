@@ -208,8 +208,8 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
     for (const FailureGroup& group : all_groups(record)) {
       SarifFailure& failure = all.emplace_back(
           SarifFailure{group.what, group.slug, symptom_above(group.cause, group.says)});
-      if (!group.mutant) failure.seed = group.first_seed;
-      failure.count = group.count;
+      if (!group.mutant && group.count != 0) failure.seed = group.first_seed;
+      failure.count = group.count + group.incidents.size();
       failure.saved = group.saved;
       failure.shrunk_to = group.shrunk_to;
       failure.reproduce = group.reproduce;

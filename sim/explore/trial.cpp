@@ -30,7 +30,8 @@ enum class Question : std::uint8_t {
   run_guided,
   focus,
   cause,
-  cause_kinds
+  cause_kinds,
+  run_incident
 };
 
 struct TrialTask {
@@ -71,6 +72,14 @@ Trial without_setup(const RunRecord& record) {
   return out;
 }
 
+bool fails_after_start(const RunRecord& record) {
+  static constexpr Duration kStartMax = 5s;
+  const Violation& first = record.violations.front();
+  return std::ranges::any_of(record.outages, [&first](const Outage& each) {
+    return each.node == first.node && each.until <= first.at && first.at - each.until <= kStartMax;
+  });
+}
+
 // Clears the task's variation if the seed's own schedule has to take its place.
 tl::expected<Schedule, std::string> draw_varied(const Scenario& scenario, TrialTask& task,
                                                 std::vector<StrikeWindow>& windows,
@@ -78,7 +87,8 @@ tl::expected<Schedule, std::string> draw_varied(const Scenario& scenario, TrialT
   if (!task.variation.empty()) {
     const std::optional<Variation> variation = decode<Variation>(task.variation);
     if (!variation) return tl::unexpected(std::string("the run has a damaged variation"));
-    if (auto schedule = draw_runnable(scenario, *variation, &windows, &drawn)) return schedule;
+    auto schedule = draw_runnable(scenario, *variation, &windows, &drawn);
+    if (schedule || !variation->incident.empty()) return schedule;
     task.variation.clear();
     windows.clear();
     drawn = {};
@@ -220,6 +230,13 @@ Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& opti
       return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail)
                              : without_schedule(0, schedule.error()));
     }
+    case Question::run_incident: {
+      const std::optional<Variation> variation = decode<Variation>(task->variation);
+      CHECK_THAT(scenario != nullptr && variation.has_value());
+      const auto schedule = draw_runnable(*scenario, *variation);
+      return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail)
+                             : without_schedule(variation->weather, schedule.error()));
+    }
     case Question::draw:
       CHECK_THAT(scenario != nullptr);
       return drawn_of(*scenario, *task);
@@ -329,6 +346,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   if (!record.violations.empty()) {
     out.first_violation =
         record.timeline_time(std::ranges::min(record.violations, {}, &Violation::at).at);
+    out.fails_after_start = fails_after_start(record);
   }
   // What is promised besides may have nothing to judge; what was asked for may not.
   std::vector<std::string> asked = required_invariants(schedule);
@@ -404,11 +422,18 @@ Bytes task_of_guided(std::uint64_t seed, const Bytes& variation) {
   return encode(TrialTask{.question = Question::run_guided, .seed = seed, .variation = variation});
 }
 
-std::optional<std::uint64_t> seed_run_by(ByteView bytes) {
+Bytes task_of_incident(const Variation& variation) {
+  return encode(TrialTask{.question = Question::run_incident, .variation = encode(variation)});
+}
+
+std::string name_of_run(ByteView bytes) {
   const std::optional<TrialTask> task = decode<TrialTask>(bytes);
-  if (!task || (task->question != Question::run_seed && task->question != Question::run_guided))
-    return std::nullopt;
-  return task->seed;
+  if (!task) return {};
+  if (task->question == Question::run_incident)
+    return "incident-" + decode<Variation>(task->variation).value_or(Variation{}).incident;
+  const bool is_seed =
+      task->question == Question::run_seed || task->question == Question::run_guided;
+  return is_seed ? "seed-" + std::to_string(task->seed) : "";
 }
 
 std::vector<Schedule> focus_on(Workers& workers, const Schedule& schedule,

@@ -79,6 +79,8 @@ struct Trial {
   std::map<std::string, Key> keys{};  // by signature: a key that shows it, or an empty one
   // The causes by signature. Only real programs have them, because their runs are slow to repeat.
   std::map<std::string, ReportedCause> causes{};
+  // The node of the first violation had been started again only a few seconds before it.
+  bool fails_after_start = false;
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   // What a search saves it for: `signatures`, or the one signature of an UNKNOWN run.
@@ -95,7 +97,8 @@ struct Trial {
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
                 variation, mutation, leads, served, missed, warnings, hashes, setup_time,
-                first_violation, scope, reason, warning_codes, drawn_faults, features, keys, causes)
+                first_violation, scope, reason, warning_codes, drawn_faults, features, keys, causes,
+                fails_after_start)
 };
 
 // The schedule that the variation draws, if it can be run; else the first problem.
@@ -136,8 +139,10 @@ using Portray = std::function<Portrait(const Schedule&, const Signature&)>;
 // A run with leads. A variation that gives no schedule (it may draw too many steps) is no finding:
 // the seed's own schedule takes its place, here and in a draw.
 [[nodiscard]] Bytes task_of_guided(std::uint64_t seed, const Bytes& variation);
-// None unless the task runs a seed of the search.
-[[nodiscard]] std::optional<std::uint64_t> seed_run_by(ByteView bytes);
+// A run of an incident of the checkup. No other schedule takes its place, here or in a draw.
+[[nodiscard]] Bytes task_of_incident(const Variation& variation);
+// Returns `seed-N` or `incident-NAME`, or nothing unless the task is such a run of the search.
+[[nodiscard]] std::string name_of_run(ByteView bytes);
 // Does any of them. A seed that gives no schedule fails with `no-schedule`. `options.dispatch` is
 // of the worker's thread. Without `portray`, portraits are empty.
 [[nodiscard]] Work trial_work(const Scenario& scenario, const RunOptions& options,

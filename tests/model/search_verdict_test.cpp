@@ -38,6 +38,23 @@ TEST_CASE("a search passes only without any objection, and a failure outranks al
   }
 }
 
+TEST_CASE("only a whole checkup with a passed incident can stand in for the seeds") {
+  using enum SearchVerdict;
+  SearchFindings search{
+      .stopped = "reached the time limit", .incidents_ran = 2, .incidents_passed = 1};
+  CHECK(decide_search(search).verdict == pass);
+  search.incidents_passed = 0;
+  CHECK(decide_search(search).verdict == vacuous);
+  search.incidents_passed = 2;
+  search.incidents_not_run = 1;
+  CHECK(decide_search(search).verdict == unknown);
+  CHECK(decide_search(search).reason.code == "checkup-unfinished");
+  search.is_interrupted = true;
+  CHECK(decide_search(search).verdict == interrupted);
+  search.has_failure = true;
+  CHECK(decide_search(search).verdict == fail);
+}
+
 TEST_CASE("settings explain a missing fault only if no seed could have had it") {
   RequestLedger all = one_crash(Omission{Omission::Cause::settings, "no-spare-node"});
   CHECK(all.outcomes.front().is_ruled_out());

@@ -35,6 +35,17 @@ export interface CampaignData {
   warnings?: string[];
   /** Failures that were fixed and have returned. */
   regressions?: { signature: string; story: string }[];
+  /** The incidents that ran before the seeds, or were left out. */
+  checkup?: {
+    name: string;
+    story: string;
+    outcome: 'pass' | 'fail' | 'unknown' | 'vacuous' | 'left-out' | 'not-run';
+    /** The harm or the reason, in a few words and as a sentence. */
+    brief: string;
+    says: string;
+    /** The command that runs it alone; empty if it was left out. */
+    reproduce: string;
+  }[];
   /** `pass`, `fail`, ... */
   verdict?: string;
   /** The saved failures of earlier searches that still fail. */
@@ -61,7 +72,9 @@ export interface CampaignData {
     /** The paragraphs that give its cause. */
     cause?: string[];
     seeds: number;
-    /** The first seed that showed it. */
+    /** The incidents of the checkup that showed it. */
+    incidents?: string[];
+    /** The first seed that showed it, if any did. */
     first: Seed;
     /** That seed ran a mutant, which only the saved file repeats. */
     mutant?: boolean;

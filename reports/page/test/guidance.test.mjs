@@ -36,3 +36,23 @@ test('a campaign shows what was never hit, its mutants, and both searches of a h
   assert.deepEqual(seen.errors, []);
   await close();
 });
+
+test('a checkup has a row for each incident, with the command that runs it alone', async () => {
+  const data = fixture('campaign.json');
+  const reproduce = 'rejoin run s.yaml --set incident=missed';
+  data.checkup = [
+    { story: 'a pause', outcome: 'left-out', brief: 'no', says: 'It is left out.', reproduce: '' },
+    { story: 'a node returns', outcome: 'fail', brief: 'a write is lost', says: '', reproduce },
+  ];
+  data.failures = [{ ...data.failures[0], seeds: 0, incidents: ['missed'] }];
+  const { page, seen, close } = await open(browser, write_page('checkup', data).url);
+  assert.deepEqual(await page.locator('.checkup td').allTextContents(), [
+    'FAIL a write is lost',
+    `${reproduce}copy`,
+    'left out',
+    'It is left out.',
+  ]);
+  assert.equal(await page.locator('.failure', { hasText: 'in the incident missed' }).count(), 1);
+  assert.deepEqual(seen.errors, []);
+  await close();
+});

@@ -27,6 +27,7 @@
 #include "sim/app/outputs/portrait.hpp"
 #include "sim/app/outputs/run_sarif.hpp"
 #include "sim/app/outputs/seed_line.hpp"
+#include "sim/app/search/checkup_lines.hpp"
 #include "sim/app/search/chronicle.hpp"
 #include "sim/app/search/failure_pages.hpp"
 #include "sim/app/search/fingerprint.hpp"
@@ -307,6 +308,7 @@ tl::expected<Searched, std::string> run_search(FuzzCommand command, Search& sear
     progress.show_search(now);
     chronicle.on_progress(now);
   };
+  report_checkup(options, command, search.job, outputs, progress);
   options.trouble = [&] { return outputs.failure(); };
   out.result = sim::fuzz(search.job.scenario, vocabulary(), search.place, options);
   if (out.result.interrupted) outputs.stream("jsonl", interruption_line(search.job.title()));
@@ -356,8 +358,9 @@ ExitStatus execute(const FuzzCommand& command) {
       print_error(reports::campaign_verdict(result.record, {.width = report_width()}));
     } else if (command.verbose) {
       if (!records.empty()) show("\n");
-      show(reports::campaign_text(result.record,
-                                  {.colour = wants_colour(), .width = report_width()}));
+      show(reports::campaign_text(
+          result.record,
+          {.colour = wants_colour(), .width = report_width(), .repeats_checkup = false}));
     } else {
       show(reports::campaign_summary(
           result.record,
@@ -415,6 +418,10 @@ Flags declare_flags() {
   flags.insert(flags.begin() + 1,
                Flag{"--runs", "N", "Run N seeds, starting at --seed or at 1", "1000"}.with_alias(
                    "--test-count"));
+  flags.push_back({"--around", "",
+                   "Search near the file's timeline: vary the times, lengths and targets of its "
+                   "steps, and add at most one fault that its nemesis tolerates; seed 1 is the "
+                   "timeline as written"});
   return flags +
          in_group(
              FlagGroup::advanced,
@@ -424,7 +431,8 @@ Flags declare_flags() {
                         "states (default: coverage where it is known to be better)"}
                        .with_choices({"random", "coverage"}),
                    Flag{"--keep-files", "DIR",
-                        "Copy the files that programs leave on their nodes to DIR/seed-N/NODE"}
+                        "Copy the files that programs leave on their nodes to DIR/seed-N/NODE, or "
+                        "to DIR/incident-NAME/NODE"}
                        .completed_by(complete_directories),
                    Flag{"--regression", "FILE",
                         "Also run FILE as `rejoin run` does, with its expectations and "
@@ -477,6 +485,12 @@ Action read_flags(Args& args) {
   command.seeds = read_seeds(args, command.selection.seed.value_or(1));
   command.selection.seed = command.seeds.first;
   command.selection.expectations = false;
+  command.runs_checkup = args.text("--seeds").empty();
+  if (args.has("--around")) {
+    if (std::ranges::count(command.selection.overrides, "around", &sim::Override::path) != 0)
+      args.fail("--around cannot be combined with --set around");
+    command.selection.overrides.push_back({"around", "true"});
+  }
   command.outputs = read_outputs_and_format(args, infos_of(kFormats));
   if (command.outputs.find("html") != nullptr && !args.has("--open") &&
       command.selection.files.size() > 1) {
@@ -513,18 +527,22 @@ const bool kRegistered = Commands::add(
          "Each seed draws the values that the file leaves open: its picks and the faults of its "
          "`nemesis`. Every violation is a failure, whatever the file expects. Each distinct "
          "failure is saved once, as the smallest scenario that still shows it, and the next search "
-         "runs the saved failures first. UNKNOWN seeds are saved and shrunk too, and they "
+         "runs the saved failures first. If the file has a checkup, its incidents run next, with "
+         "one line for each; --seeds skips them. UNKNOWN seeds are saved and shrunk too, and they "
          "count for -x and --max-failures. With --guide coverage, most seeds run a mutation of an "
          "earlier run, which only the saved file reproduces, not `run --seed`.",
      .guide = "guides/fuzz",
      .examples = {{"fuzz partition-rejoin --sync none", "Run seeds 1 to 1000 without repair."},
                   {"fuzz everything --set replicate=raft",
                    "Let each seed also draw the rest of the configuration."},
+                  {"fuzz t0-t5 --around --runs 20",
+                   "Vary the times, lengths and targets of a timeline."},
                   {"fuzz partition-rejoin --runs 1000000 --max-time 10m -x",
                    "Search for ten minutes, or until the first failure."}},
-     .exits = {{ExitStatus::as_expected, "No seed failed."},
+     .exits = {{ExitStatus::as_expected, "No seed or incident failed."},
                {ExitStatus::not_as_expected,
-                "A seed failed or is UNKNOWN, the search is VACUOUS, or an invariant had nothing "
+                "A seed or an incident failed or is UNKNOWN, the search is VACUOUS, or an "
+                "invariant had nothing "
                 "to check in any seed."},
                {ExitStatus::interrupted, "Interrupted; the results so far are saved."}},
      .paths = {{"results/fuzz/SCENARIO/",

@@ -20,6 +20,7 @@ struct FuzzCommand : SearchCommand {
   bool verbose = false;
   std::vector<std::string> regressions = {};
   std::string keep_files{};  // a directory; empty: none are kept
+  bool runs_checkup = true;
 };
 
 [[nodiscard]] sim::FuzzOptions search_options(const SearchCommand& command, const Job& job);

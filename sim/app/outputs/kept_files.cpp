@@ -5,6 +5,7 @@
 #include "model/input_error.hpp"
 #include "model/system.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/outputs/results_folder.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/linux/file_keeper.hpp"
 
@@ -26,9 +27,9 @@ std::optional<std::string> prepare_kept_files(const std::string& directory, cons
 
 sim::Work keeping_files(sim::Work work, std::string directory) {
   return [work = std::move(work), directory = std::move(directory)](ByteView task) {
-    const std::optional<std::uint64_t> seed = sim::seed_run_by(task);
-    if (!seed) return work(task);
-    sim::FileKeeper keeper(directory + "/seed-" + std::to_string(*seed));
+    const std::string name = sim::name_of_run(task);
+    if (name.empty()) return work(task);
+    sim::FileKeeper keeper(directory + "/" + folder_name(name));
     std::error_code error;
     std::filesystem::create_directory(keeper.directory(), error);
     if (error) keeper.report(keeper.directory() + ": " + error.message());

@@ -13,8 +13,8 @@ namespace rejoin::app {
 [[nodiscard]] std::optional<std::string> prepare_kept_files(const std::string& directory,
                                                             const Job& job);
 
-// The same work, which leaves the files of each seed in DIRECTORY/seed-N. Replays of saved
-// failures and the runs of the shrinker leave none.
+// The same work, which leaves the files of each seed in DIRECTORY/seed-N, and those of the checkup
+// in DIRECTORY/incident-NAME. Replays of saved failures and the runs of the shrinker leave none.
 [[nodiscard]] sim::Work keeping_files(sim::Work work, std::string directory);
 
 }  // namespace rejoin::app

@@ -11,13 +11,19 @@ std::string interruption_line(const std::string& scenario) {
   return out.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
 }
 
-std::string json_line(const std::string& scenario, const sim::Trial& trial) {
+std::string json_line(const std::string& scenario, const sim::Trial& trial,
+                      const std::string& incident) {
   nlohmann::ordered_json out{{"scenario", scenario},
                              {"seed", trial.seed},
                              {"verdict", trial.failed() ? "fail" : to_name(trial.verdict)},
                              {"digest", trial.digest},
                              {"events", trial.events},
                              {"virtual_ns", trial.virtual_end.time_since_epoch().count()}};
+  if (!incident.empty()) {
+    out.erase("seed");
+    out["checkup"] = true;
+    out["incident"] = incident;
+  }
   if (!trial.mutation.empty()) out["mutation"] = trial.mutation;
   for (const RequestOutcome& each : trial.scope.requests.outcomes) {
     if (each.kind == RequestKind::incident) out["incident"] = each.name;

@@ -7,8 +7,10 @@
 
 namespace rejoin::app {
 
-// A line does not depend on the number of workers, so shards can be joined.
-[[nodiscard]] std::string json_line(const std::string& scenario, const sim::Trial& trial);
+// A line does not depend on the number of workers, so shards can be joined. The line of an
+// incident of the checkup has its name in place of a seed.
+[[nodiscard]] std::string json_line(const std::string& scenario, const sim::Trial& trial,
+                                    const std::string& incident = {});
 [[nodiscard]] std::string interruption_line(const std::string& scenario);
 
 }  // namespace rejoin::app

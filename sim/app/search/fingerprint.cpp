@@ -112,6 +112,8 @@ std::string folder_for(const std::string& folder, const Selection& selection) {
   if (selection.sync) words = "sync=" + *selection.sync;
   if (selection.system) append_item(words, "system=" + *selection.system, ",");
   for (const sim::Override& set : selection.overrides) {
+    // It changes only the timeline, so the same saved failures apply.
+    if (set.path == "around") continue;
     append_item(words, set.path + "=" + set.value, ",");
   }
   words += replaced(replaced(selection.maelstrom_flags, " --", ","), " ", "=");

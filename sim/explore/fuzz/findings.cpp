@@ -121,7 +121,8 @@ std::string failure_file(const Schedule& schedule, const FailureOrigin& from,
   if (!from.signature.role.empty()) found += "  role: " + from.signature.role + "\n";
   found += "  says: " + in_quotes(from.says) + "\n";
   found += "  scenario: " + in_quotes(from.file) + "\n";
-  found += "  seed: " + std::to_string(from.seed) + "\n";
+  found += from.incident.empty() ? "  seed: " + std::to_string(from.seed) + "\n"
+                                 : "  incident: " + in_quotes(from.incident) + "\n";
   if (!from.flags.empty()) found += "  flags: " + in_quotes(from.flags) + "\n";
   if (from.minimal) found += "  minimal: true\n";
   found += "  rejoin: " + from.version + "\n";

@@ -48,6 +48,7 @@ struct FailureOrigin {
   std::string folder{};             // that it is saved in; may be empty
   os::CodeHashes hashes{};          // see saved_code.hpp
   bool keeps_expectations = false;  // the verdict may depend on them
+  std::string incident{};           // of the checkup, if that found it; `seed` then has no meaning
 };
 
 // The scenario file of a failure: opening comment, `found:`, and the schedule without expectations.

@@ -60,7 +60,11 @@ Found read(const Tree& file) {
             .simulation_version = text("simulation-version"),
             .reseeded_runs = run_count(part(part(section, "reseeded"), "runs")),
             .reseeded_failures = run_count(part(part(section, "reseeded"), "failed")),
-            .hashes = {}};
+            .hashes = {},
+            .incident = text("incident")};
+  const Tree& ext4 = part(section, "on-ext4");
+  if (const std::uint32_t runs = run_count(part(ext4, "runs")); runs != 0)
+    out.on_ext4 = {.failed = run_count(part(ext4, "failed")), .runs = runs};
   for (const Tree& each : part(section, "hashes").items) {
     if (const std::size_t space = each.text.find(' '); space != std::string::npos)
       out.hashes[each.text.substr(space + 1)] = each.text.substr(0, space);

@@ -12,6 +12,7 @@
 #include <span>
 #include <string>
 
+#include "model/campaign_record.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/os/code_witness.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -31,6 +32,8 @@ struct Found {
   std::uint32_t reseeded_runs = 0;
   std::uint32_t reseeded_failures = 0;
   os::CodeHashes hashes;
+  std::string incident{};  // of the checkup that found it
+  std::optional<Ext4Runs> on_ext4{};
 
   // Returns the signature that is this failure, or null.
   [[nodiscard]] const Signature* among(std::span<const Signature> signatures) const;

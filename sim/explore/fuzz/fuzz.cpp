@@ -5,11 +5,13 @@
 
 #include "model/input_error.hpp"
 #include "model/system.hpp"
+#include "sim/explore/fuzz/checkup/checkup.hpp"
 #include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/explore/fuzz/saved_failures.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/scenario/draw/features/feature_space.hpp"
+#include "sim/scenario/draw/machines.hpp"
 #include "sim/scenario/parse/tree.hpp"
 
 namespace rejoin::sim {
@@ -38,7 +40,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
         work_(work_of_fuzz(scenario, options)),
         workers_({.count = options.jobs, .patience = options.patience}, work_),
         aside_({.count = 1, .patience = options.patience}, work_),
-        saved_(place.findings, scenario, vocabulary) {
+        saved_(place.findings, scenario, vocabulary),
+        checkup_(scenario, options),
+        draws_filesystem_(draws_filesystem(scenario.tree())) {
     CampaignRecord& record = result_.record;
     record.scenario = scenario.name();
     record.file = options.file;
@@ -50,32 +54,35 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     record.last_seed = options.seeds.last;
     for (const Diagnosis& each : scenario.warnings()) file_warnings_.push_back(each.says);
     const Tree* const nemesis = scenario.tree().find("nemesis");
-    has_nemesis_ = nemesis != nullptr && nemesis->text != "none";
+    has_nemesis_ = nemesis != nullptr && nemesis->text != "none" && !scenario.varies_timeline();
   }
 
   FuzzResult run() {
     replay_saved();
     started_ = Clock::now();
-    run_seeds();
-    result_.record.seconds = seconds_since(started_);
-    tally_.fill(result_.record);
+    run_checkup();
+    if (result_.record.stopped.empty()) run_seeds();
+    const SeedTally all = checkup_.fill(tally_, result_.record);
     if (features_ != nullptr) {
       FeatureCoverage& coverage = result_.record.features;
       coverage.untried = features_->pair_names();
       std::erase_if(coverage.untried,
                     [&coverage](const std::string& pair) { return coverage.pairs.contains(pair); });
     }
-    result_.record.is_nemesis_idle = has_nemesis_ && tally_.ran != 0 && tally_.drawn_faults == 0;
+    // The faults of a checkup are those that the nemesis tolerates.
+    result_.record.is_nemesis_idle = has_nemesis_ && tally_.ran != 0 && tally_.drawn_faults == 0 &&
+                                     all.scope.faulted_runs == tally_.scope.faulted_runs;
     if (options_.shrinks) shrink_all();
-    for (const Group& each : groups_) {
-      if (each.schedule) reseed({each.report.saved, *each.schedule, each.signature, each.events});
+    for (Group& each : groups_) {
+      if (!each.schedule) continue;
+      reseed({each.report.saved, *each.schedule, each.signature, each.events}, each.report.on_ext4);
     }
     if (options_.explains) explain_all();
     if (no_process()) fail("cannot start a process for the runs");
     if (journal_.failure()) fail(*journal_.failure());
     // What it did not finish, it did not want; unless it could not.
     if (!no_process()) journal_.close(options_.file);
-    throw_setup_error();
+    throw_setup_error(all);
     for (Group& group : groups_) {
       auto& list = is_unknown(group.signature) ? result_.record.undecided : result_.record.groups;
       list.push_back(std::move(group.report));
@@ -85,10 +92,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     warnings.insert(warnings.begin(), saved_.warnings().begin(), saved_.warnings().end());
     for (Saved& saved : saved_.replayed())
       result_.record.replayed.push_back(std::move(saved.report));
-    if (result_.record.stopped.empty()) {
-      result_.record.unreached =
-          unreached({.phases = result_.record.reached, .messages = result_.record.messages_sent});
-    }
+    if (result_.record.stopped.empty())
+      result_.record.unreached = unreached({.phases = all.reached, .messages = all.messages_sent});
     return std::move(result_);
   }
 
@@ -107,18 +112,12 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       result_.record.stopped = "the setup failed in every seed";
       return false;
     }
-    if (options_.failures_max == 0 || tally_.failed_or_unknown() < options_.failures_max)
-      return true;
-    const char* const noun = tally_.unknown == 0      ? "failure"
-                             : tally_.failing.empty() ? "undecided seed"
-                                                      : "failed or undecided seed";
-    result_.record.stopped = "reached the limit of " + count_text(options_.failures_max, noun);
-    return false;
+    return !stops_at_failures();
   }
 
   bool on_chunk(const SeedChunk& chunk) override {
     result_.record.skipped = chunk.first - options_.seeds.first - tally_.ran;
-    const std::uint64_t found = tally_.failed_or_unknown() + chunk.tally.failed_or_unknown();
+    const std::uint64_t found = failed_or_unknown() + chunk.tally.failed_or_unknown();
     if (options_.failures_max != 0 && found >= options_.failures_max) {
       last_chunk_ = chunk;
       return false;
@@ -130,16 +129,21 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   bool on_tick() override { return on_wait(tally_.ran); }
 
   bool on_wait(std::uint64_t done) override {
+    return goes_on({.doing = "seeds", .done = done, .all = options_.seeds.count()}, seeds_started_);
+  }
+
+ private:
+  // Shows the progress of the work that began at `since`, and returns whether it may continue.
+  bool goes_on(FuzzProgress progress, Clock::time_point since) {
     if (options_.on_progress) {
-      FuzzProgress progress{.doing = "seeds",
-                            .done = done,
-                            .all = options_.seeds.count(),
-                            .seconds = seconds_since(started_),
-                            .seconds_max = seconds_max(),
-                            .failed = tally_.failing.size()};
+      progress.seconds = seconds_since(since);
+      if (options_.time_max)
+        progress.seconds_max =
+            seconds_max() - std::chrono::duration<double>(since - started_).count();
+      progress.failed = tally_.failing.size();
       for (const Group& group : groups_) {
-        if (!is_unknown(group.signature))
-          progress.failures[group.report.what] += group.report.count;
+        if (is_unknown(group.signature)) continue;
+        progress.failures[group.report.what] += group.report.count + group.report.incidents.size();
       }
       options_.on_progress(progress);
     }
@@ -158,14 +162,14 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     return false;
   }
 
- private:
-  // A way of failing that seeds showed.
+  // A way of failing that seeds or the checkup showed.
   struct Group {
     Signature signature;
     FailureGroup report;
     std::optional<Schedule> schedule;  // the smallest that shows it; none: nothing can be saved
     bool minimal = false;              // it is known to be
     std::uint64_t events = 0;          // of a run of that schedule
+    std::string incident{};            // of the checkup, if that was the first to show it
   };
   using Saved = SavedFailures::Replay;
 
@@ -182,28 +186,43 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     return options_.time_max ? std::chrono::duration<double>(*options_.time_max).count() : 0;
   }
 
+  [[nodiscard]] std::uint64_t failed_or_unknown() const {
+    return tally_.failed_or_unknown() + checkup_.failed_or_unknown();
+  }
+  bool stops_at_failures() {
+    if (options_.failures_max == 0 || failed_or_unknown() < options_.failures_max) return false;
+    const std::uint64_t unknown =
+        tally_.unknown + checkup_.record().count(CheckupResult::Outcome::unknown);
+    const std::string run = checkup_.failed_or_unknown() == 0 ? "seed" : "run";
+    const std::string noun = unknown == 0                     ? "failure"
+                             : unknown == failed_or_unknown() ? "undecided " + run
+                                                              : "failed or undecided " + run;
+    result_.record.stopped = "reached the limit of " + count_text(options_.failures_max, noun);
+    return true;
+  }
+
   // The time limit cancels the seeds that are running. That must not hide one that hangs.
-  // A search without any result does not pass anyway.
+  // A search in which no seed has a result claims nothing about seeds anyway.
   [[nodiscard]] bool awaits_overdue_seed() const {
     constexpr int kSlowdownMax = 4;
     if (!last_result_ || *last_result_ - started_ >= options_.time_max) return false;
-    const auto mean = (*last_result_ - started_) / static_cast<std::int64_t>(tally_.ran);
+    const auto mean = (*last_result_ - seeds_started_) / static_cast<std::int64_t>(tally_.ran);
     return Clock::now() - *last_result_ > kSlowdownMax * mean;
   }
 
   // A search with a setup error never passes, but the error must not hide a failure.
-  void throw_setup_error() {
+  void throw_setup_error(const SeedTally& all) {
     const auto error = std::ranges::find_if(
-        tally_.warning_codes, [](const auto& each) { return each.second == kSetupFailed; });
+        all.warning_codes, [](const auto& each) { return each.second == kSetupFailed; });
     const auto fails = [](const Saved& saved) {
       return saved.report.outcome != ReplayedFailure::Outcome::mended &&
              saved.report.outcome != ReplayedFailure::Outcome::unknown;
     };
-    if (error == tally_.warning_codes.end() ||
+    if (error == all.warning_codes.end() ||
         !std::ranges::all_of(groups_, is_unknown, &Group::signature) ||
         std::ranges::any_of(saved_.replayed(), fails))
       return;
-    throw InputError(options_.file + ": " + tally_.warnings.at(error->first));
+    throw InputError(options_.file + ": " + all.warnings.at(error->first));
   }
 
   // ---- What was saved before ----
@@ -223,9 +242,23 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     }
   }
 
-  // ---- The seeds ----
+  // ---- The checkup and the seeds ----
+
+  void run_checkup() {
+    const auto tick = [this](std::uint64_t done, std::uint64_t all) {
+      return goes_on({.doing = "checkup", .done = done, .all = all}, started_);
+    };
+    const auto add = [this](const Signature& failure, const Trial& trial, const std::string& name) {
+      FailureGroup& report = group_of(failure, trial, name).report;
+      report.incidents.push_back(name);
+      return report.slug;
+    };
+    checkup_.run(workers_, {.goes_on = tick, .group = add});
+    if (result_.record.stopped.empty()) (void)stops_at_failures();
+  }
 
   void run_seeds() {
+    seeds_started_ = Clock::now();
     for (const std::uint64_t seed : journal_.unfinished(options_.file)) {
       const bool is_in_range = seed >= options_.seeds.first && seed <= options_.seeds.last;
       if (is_in_range || options_.interrupted() || no_process()) continue;
@@ -240,6 +273,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     } else {
       run_here(options_.seeds);
     }
+    result_.record.seconds = seconds_since(seeds_started_);
   }
 
   void run_here(const SeedRange& seeds) {
@@ -285,44 +319,46 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     take_failures();
   }
 
-  // Groups follow the failures of the tally, place by place. A new one is saved at once.
   void take_failures() {
-    for (std::size_t i = 0; i < tally_.failures.size(); ++i) {
-      const auto& [signature, count, trial] = tally_.failures[i];
-      if (i < groups_.size()) {
-        groups_[i].report.count = count;
-        continue;
-      }
-      const os::Descriptor lock = findings_.lock();
-      Group group{.signature = signature,
-                  .report = {.slug = saved_.place(signature),
-                             .what = signature.what,
-                             .role = signature.role,
-                             .says = trial.says_of(signature),
-                             .first_seed = trial.seed,
-                             .count = count,
-                             .saved = {},
-                             .shrunk_to = {},
-                             .reproduce = {},
-                             .code = signature.code,
-                             .cause = trial.cause_of(signature)},
-                  .schedule = {},
-                  .events = trial.events};
-      save_as_found(group, trial);
-      groups_.push_back(std::move(group));
+    for (const auto& [signature, count, trial] : tally_.failures) {
+      FailureGroup& report = group_of(signature, trial, {}).report;
+      report.first_seed = trial.seed;
+      report.mutant = !trial.variation.empty();
+      report.count = count;
     }
+  }
+
+  // A new group is saved at once. `incident` is empty if the trial is that of a seed.
+  Group& group_of(const Signature& signature, const Trial& trial, const std::string& incident) {
+    const auto known = std::ranges::find(groups_, signature, &Group::signature);
+    if (known != groups_.end()) return *known;
+    const os::Descriptor lock = findings_.lock();
+    Group group{.signature = signature,
+                .report = {.slug = saved_.place(signature),
+                           .what = signature.what,
+                           .role = signature.role,
+                           .says = trial.says_of(signature),
+                           .saved = {},
+                           .shrunk_to = {},
+                           .reproduce = {},
+                           .code = signature.code,
+                           .cause = trial.cause_of(signature)},
+                .schedule = {},
+                .events = trial.events,
+                .incident = incident};
+    save_as_found(group, trial);
+    return groups_.emplace_back(std::move(group));
   }
 
   // Of what an earlier campaign saved and what was found now, the smaller one stays; but only what
   // still shows it is saved at all.
   void save_as_found(Group& group, const Trial& trial) {
-    const Bytes& variation = trial.variation;
-    group.report.mutant = !variation.empty();
-    if (options_.reproduce_seed && variation.empty()) {
-      group.report.reproduce = options_.reproduce_seed(group.report.first_seed);
-    }
+    if (options_.reproduce_seed && trial.variation.empty())
+      group.report.reproduce = options_.reproduce_seed(trial.seed);
+    if (options_.reproduce_incident && !group.incident.empty())
+      group.report.reproduce = options_.reproduce_incident(group.incident);
     if (group.signature.what == "no-schedule") return;
-    auto schedule = drawn(aside_, group.report.first_seed, variation);
+    auto schedule = drawn(aside_, trial.seed, trial.variation);
     if (!schedule) return;  // drawing it is what fails
     schedule->expect = schedule->expect.only_gaps();
     saved_.catch_up(group.signature, aside_);
@@ -337,8 +373,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     } else {
       findings_.set_aside(group.signature);
     }
-    FailureOrigin from =
-        provenance_of(options_, group.signature, group.report.first_seed, group.report.says);
+    FailureOrigin from = provenance_of(options_, group.signature, trial.seed, group.report.says);
+    from.incident = group.incident;
     from.folder = findings_.folder_of(group.signature);
     from.hashes = trial.hashes;
     const std::string yaml =
@@ -406,7 +442,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     const Saved* before = saved_.still_shown(group.signature);
     const bool is_saved = before != nullptr && before->report.file == group.report.saved;
     const Smaller smaller =
-        shrunk(*group.schedule, group.signature, is_saved ? before->seed : group.report.first_seed);
+        is_saved
+            ? shrunk(*group.schedule, group.signature, before->seed, before->incident)
+            : shrunk(*group.schedule, group.signature, group.report.first_seed, group.incident);
     group.report.shrunk_to = smaller.text;
     if (smaller.file.empty()) return;
     point_at(group, smaller.file);
@@ -418,17 +456,18 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   // What an earlier campaign found and had no time to shrink.
   void shrink_saved(Saved& saved) {
     saved_.place(saved);
-    const Smaller smaller = shrunk(*saved.schedule, *saved.shows, saved.seed);
+    const Smaller smaller = shrunk(*saved.schedule, *saved.shows, saved.seed, saved.incident);
     saved.report.shrunk_to = smaller.text;
     if (smaller.file.empty()) return;
     saved.report.file = smaller.file;
     saved.schedule = smaller.schedule;
     saved.report.cause = smaller.cause;
     if (options_.reproduce) saved.report.reproduce = options_.reproduce(smaller.file);
-    reseed({smaller.file, *saved.schedule, *saved.shows, smaller.events});
+    reseed({smaller.file, *saved.schedule, *saved.shows, smaller.events}, saved.report.on_ext4);
   }
 
-  Smaller shrunk(const Schedule& schedule, const Signature& signature, std::uint64_t seed) {
+  Smaller shrunk(const Schedule& schedule, const Signature& signature, std::uint64_t seed,
+                 const std::string& incident) {
     FuzzProgress progress{.doing = "shrinking " + signature.what,
                           .seconds_max = seconds_max(),
                           .behind = behind_ - 1};
@@ -455,9 +494,13 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       if (there < weight || (there == weight && before->minimal)) return out;
     }
     const std::string origin =
-        "Found in " + options_.file + " with seed " + std::to_string(seed) + ".";
-    if (const auto problem = save_with_trace(*found, provenance_of(options_, signature, seed, {}),
-                                             origin, vocabulary_, aside_, findings_)) {
+        "Found in " + options_.file +
+        (incident.empty() ? " with seed " + std::to_string(seed) : " by the incident " + incident) +
+        ".";
+    FailureOrigin from = provenance_of(options_, signature, seed, {});
+    from.incident = incident;
+    if (const auto problem =
+            save_with_trace(*found, from, origin, vocabulary_, aside_, findings_)) {
       fail(*problem);
     } else {
       out.file = findings_.folder_of(signature) + "/shrunk.yaml";
@@ -468,10 +511,15 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     return out;
   }
 
-  void reseed(const SavedRun& saved) {
+  void reseed(const SavedRun& saved, std::optional<Ext4Runs>& on_ext4) {
+    on_ext4.reset();
     if (options_.interrupted() || no_process()) return;
     const ReseedOptions options{options_.reseeds, options_.interrupted};
     if (const auto problem = add_reseeded_runs(saved, workers_, findings_, options)) fail(*problem);
+    if (!draws_filesystem_) return;
+    const auto runs = add_ext4_runs(saved, workers_, findings_, options);
+    if (!runs) return fail(runs.error());
+    on_ext4 = *runs;
   }
 
   // This follows shrinking, so that each cause is that of the file which the report names.
@@ -488,6 +536,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       });
       if (same != groups_.end()) {
         saved.report.cause = same->report.cause;
+        saved.report.on_ext4 = same->report.on_ext4;
       } else if (saved.reported) {
         add_cause(saved.schedule, *saved.reported, saved.report.cause);
       }
@@ -501,12 +550,15 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   const FuzzOptions& options_;
   Work work_;
   Workers workers_;
-  Workers aside_;  // for draws and portraits, while the others are at work
-  Clock::time_point started_{};
+  Workers aside_;                // for draws and portraits, while the others are at work
+  Clock::time_point started_{};  // the checkup, and the time limit with it
+  Clock::time_point seeds_started_{};
   Clock::time_point shrinking_since_{};
   std::size_t to_shrink_ = 0;
   std::size_t behind_ = 0;  // to be shrunk, with what is being shrunk
   SavedFailures saved_;
+  Checkup checkup_;
+  bool draws_filesystem_;
   std::vector<Group> groups_;
   SeedTally tally_;
   bool has_nemesis_ = false;
@@ -519,63 +571,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
 }  // namespace
 
-tl::expected<FuzzPlace, std::string> FuzzPlace::open(const std::string& folder) {
-  auto findings = Findings::open(folder);
-  if (!findings) return tl::unexpected(findings.error());
-  auto journal = Journal::open(folder);
-  if (!journal) return tl::unexpected(journal.error());
-  if (journal->is_alone()) findings->remove_parts();
-  return FuzzPlace{.findings = *std::move(findings), .journal = *std::move(journal)};
-}
-
 FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlace& place,
                 const FuzzOptions& options) {
   return Fuzz(scenario, vocabulary, place, options).run();
-}
-
-FailureOrigin provenance_of(const FuzzOptions& options, const Signature& signature,
-                            std::uint64_t seed, const std::string& says) {
-  return {.signature = signature,
-          .says = says,
-          .file = options.file,
-          .seed = seed,
-          .flags = options.flags,
-          .version = options.version,
-          .commit = options.commit};
-}
-
-tl::expected<Shrunk, std::string> shrink_failure(const Schedule& schedule,
-                                                 const Signature& signature,
-                                                 const Vocabulary& vocabulary, Workers& workers,
-                                                 const FuzzOptions& options, ShrinkOptions how) {
-  if (waits_for_program(signature)) {
-    return tl::unexpected<std::string>(
-        "not shrunk: every run would wait for the unresponsive program");
-  }
-  std::optional<Workers> sound;
-  if (options.sound)
-    how.sound = &sound.emplace(WorkerOptions{.patience = options.patience}, options.sound);
-  how.runs_max = options.shrink_runs_max;
-  std::optional<Shrunk> found = shrink(schedule, signature, vocabulary, workers, how);
-  if (!found) return tl::unexpected<std::string>("not shrunk: the failure did not reproduce");
-  return *std::move(found);
-}
-
-std::optional<std::string> save_with_trace(const Shrunk& shrunk, FailureOrigin from,
-                                           const std::string& origin, const Vocabulary& vocabulary,
-                                           Workers& workers, Findings& findings) {
-  const Signature& signature = from.signature;
-  from.says = shrunk.trial.says_of(signature);
-  from.minimal = shrunk.minimal;
-  from.hashes = shrunk.trial.hashes;
-  from.folder = findings.folder_of(signature);
-  const bool is_safe = signature.what != "crash" && signature.what != "hang";
-  const Portrait look = is_safe ? portrait(workers, shrunk.schedule, signature)
-                                : Portrait{.trace = from.says, .notes = {}};
-  const std::string yaml =
-      failure_file(shrunk.schedule, from, {"Shrunk to " + to_text(shrunk) + ".", origin},
-                   look.notes, &vocabulary);
-  return findings.save_shrunk(signature, yaml, look.trace);
 }
 
 std::optional<SeedTally> tally_seeds(const Scenario& scenario, const FuzzOptions& options) {

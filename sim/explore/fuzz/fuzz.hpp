@@ -1,9 +1,9 @@
 // `rejoin fuzz`: a campaign over seeds of one scenario, whose failures are grouped, saved and
 // shrunk. So are its UNKNOWN seeds, which the record keeps apart.
 //
-// Order: what earlier campaigns saved; seeds that an earlier campaign was running when it was
-// killed; the range. Each new way of failing is saved when it shows, and shrunk when the seeds are
-// done; so is what was saved before, still fails and is not minimal yet.
+// Order: what earlier campaigns saved; the checkup; seeds that an earlier campaign was running when
+// it was killed; the range. Each new way of failing is saved when it shows, and shrunk when the
+// seeds are done; so is what was saved before, still fails and is not minimal yet.
 //
 // Invariant: whatever a seed's faults, its run or a look at it do to their process, the campaign
 // goes on: all of it happens in workers.
@@ -26,7 +26,7 @@
 namespace rejoin::sim {
 
 struct FuzzProgress {
-  std::string doing;  // `seeds`, `shrinking no-stale-read`
+  std::string doing;  // `checkup`, `seeds`, `shrinking no-stale-read`
   std::uint64_t done = 0;
   std::uint64_t all = 0;                               // 0: unknown
   double seconds = 0;                                  // since that began
@@ -40,8 +40,8 @@ struct FuzzOptions {
   SeedRange seeds;
   std::uint32_t jobs = 1;
   Guide guide = Guide::random;
-  std::uint64_t failures_max = 0;  // of failed and UNKNOWN seeds; 0: no bound
-  // Real, for the seeds; and as much again for shrinking what they showed.
+  std::uint64_t failures_max = 0;  // of failed and UNKNOWN runs; 0: no bound
+  // Real, for the checkup and the seeds; and as much again for shrinking what they showed.
   std::optional<std::chrono::milliseconds> time_max{};
   std::chrono::milliseconds patience{60'000};  // real, for one run
   bool shrinks = true;
@@ -73,6 +73,11 @@ struct FuzzOptions {
   bool explains = false;                   // Each saved failure is run again to find its cause.
   std::optional<std::uint32_t> reseeds{};  // of a saved failure of an external system (reseeds.hpp)
   std::string shared_folder{};             // Its saved failures are replayed too. It may be empty.
+  bool runs_checkup = false;               // if the scenario has one
+  // Receives the results of the checkup in order. The trial is null unless the incident has run.
+  std::function<void(const CheckupResult&, const Trial*)> on_incident = {};
+  std::function<void(const CheckupRecord&)> on_checkup = {};  // when it has ended
+  std::function<std::string(const std::string& incident)> reproduce_incident = {};  // the command
 };
 
 // What a campaign needs on disk, found out before the first seed.

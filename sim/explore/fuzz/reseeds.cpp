@@ -23,6 +23,7 @@ struct Wanted {
   std::string slug;                     // of the signature; empty: any failure of that kind
   std::vector<std::string> expected{};  // violations that say nothing about it
   bool once = false;                    // The first run that shows it is the last.
+  bool repeats_own_seed = false;
 };
 
 // An implicit check is listed only if it fails, and a withdrawn guarantee is not owed.
@@ -53,7 +54,7 @@ void count(Trial trial, const Wanted& wanted, FixCheck& out) {
 
 FixCheck run_all(Workers& workers, Schedule schedule, const Wanted& wanted, std::uint32_t runs,
                  const std::function<bool()>& stop) {
-  const std::uint64_t first = schedule.seed + 1;
+  const std::uint64_t first = schedule.seed + (wanted.repeats_own_seed ? 0 : 1);
   FixCheck out{.runs = runs};
   const auto make = [&](std::uint64_t n) {
     schedule.seed = first + n;
@@ -83,6 +84,34 @@ std::uint32_t runs_after_upgrade(const Schedule& schedule, std::uint64_t events)
   return static_cast<std::uint32_t>(std::clamp(affordable, kRunsMin, kRunsMax));
 }
 
+// It is 0 for a failure whose runs would not end.
+std::uint32_t affordable_runs(const Signature& signature, std::uint64_t events,
+                              const ReseedOptions& options) {
+  constexpr std::uint64_t kEventsMax = 500'000;  // of all runs, unless that leaves too few
+  if (is_unknown(signature) || signature.what == "hang" || waits_for_program(signature)) return 0;
+  return options.runs.value_or(
+      std::clamp<std::uint64_t>(kEventsMax / std::max<std::uint64_t>(events, 1), 5, 10));
+}
+
+// A line can continue `found:` only if that ends the file, as it does unless somebody has edited
+// it.
+bool ends_with_found(const std::string& yaml) {
+  const std::size_t found = yaml.rfind("\nfound:\n");
+  if (found == std::string::npos || !yaml.ends_with('\n')) return false;
+  return std::ranges::all_of(split_at(yaml.substr(found + 1), "\n"), [](const std::string& line) {
+    return line.empty() || line == "found:" || line.starts_with("  ");
+  });
+}
+
+// The error is a sentence.
+std::optional<std::string> replace_text(const std::string& file, const std::string& before,
+                                        const std::string& after, const Findings& findings) {
+  const os::Descriptor lock = findings.lock();
+  // Another campaign may have replaced the file meanwhile.
+  if (os::read_or_empty(file) != before) return std::nullopt;
+  return os::write_atomically(file, after);
+}
+
 bool has_reseeded_runs(const Found& found) {
   return !found.broke.empty() && (found.reseeded_runs != 0 || !version_difference(found).empty());
 }
@@ -92,12 +121,8 @@ bool has_reseeded_runs(const Found& found) {
 
 std::string reseeded_line(Workers& workers, const Schedule& schedule, const Signature& signature,
                           std::uint64_t events, const ReseedOptions& options) {
-  constexpr std::uint64_t kEventsMax = 500'000;  // of all runs, unless that leaves too few
-  const std::uint32_t runs = options.runs.value_or(
-      std::clamp<std::uint64_t>(kEventsMax / std::max<std::uint64_t>(events, 1), 5, 10));
-  if (runs == 0 || (!options.runs && capabilities_of(schedule).is_predictable) ||
-      is_unknown(signature) || signature.what == "hang" || waits_for_program(signature))
-    return {};
+  const std::uint32_t runs = reseeds::affordable_runs(signature, events, options);
+  if (runs == 0 || (!options.runs && capabilities_of(schedule).is_predictable)) return {};
   const FixCheck check =
       reseeds::run_all(workers, schedule, {signature.what, to_slug(signature)}, runs, options.stop);
   if (check.is_stopped) return {};
@@ -109,24 +134,46 @@ std::optional<std::string> add_reseeded_runs(const SavedRun& saved, Workers& wor
                                              const Findings& findings,
                                              const ReseedOptions& options) {
   const std::string yaml = os::read_or_empty(saved.file);
-  // The line continues `found:`, which ends the file unless somebody has edited it.
+  if (!reseeds::ends_with_found(yaml)) return std::nullopt;
   const std::size_t found = yaml.rfind("\nfound:\n");
-  if (found == std::string::npos || !yaml.ends_with('\n')) return std::nullopt;
   std::string kept = yaml;
   if (const std::size_t old = yaml.find("\n  reseeded: {", found); old != std::string::npos) {
     if (!options.runs) return std::nullopt;
     kept.erase(old, yaml.find('\n', old + 1) - old);
   }
-  for (const std::string& line : split_at(yaml.substr(found + 1), "\n")) {
-    if (!line.empty() && line != "found:" && !line.starts_with("  ")) return std::nullopt;
-  }
   const std::string line =
       reseeded_line(workers, saved.schedule, saved.signature, saved.events, options);
   if (kept + line == yaml || options.stop()) return std::nullopt;
-  const os::Descriptor lock = findings.lock();
-  // Another campaign may have replaced the file meanwhile.
-  if (os::read_or_empty(saved.file) != yaml) return std::nullopt;
-  return os::write_atomically(saved.file, kept + line);
+  return reseeds::replace_text(saved.file, yaml, kept + line, findings);
+}
+
+tl::expected<std::optional<Ext4Runs>, std::string> add_ext4_runs(const SavedRun& saved,
+                                                                 Workers& workers,
+                                                                 const Findings& findings,
+                                                                 const ReseedOptions& options) {
+  if (saved.schedule.disk.filesystem != Filesystem::posix) return std::nullopt;
+  const std::string yaml = os::read_or_empty(saved.file);
+  if (const auto known = found_in(yaml).on_ext4) return known;
+  Schedule schedule = saved.schedule;
+  schedule.disk.filesystem = Filesystem::ext4;
+  const FixCheck check = reseeds::run_all(
+      workers, schedule,
+      {.what = saved.signature.what, .slug = to_slug(saved.signature), .repeats_own_seed = true},
+      reseeds::affordable_runs(saved.signature, saved.events, options), options.stop);
+  // A run that has failed in another way, or has not checked the invariant, says nothing about it.
+  const Ext4Runs out{.failed = check.failed_now,
+                     .runs = check.runs - check.unchecked - check.failed_otherwise};
+  if (check.is_stopped || options.stop() || out.runs == 0) return std::nullopt;
+  if (!reseeds::ends_with_found(yaml)) return out;
+  std::size_t comment_end = 0;
+  while (yaml[comment_end] == '#') comment_end = yaml.find('\n', comment_end) + 1;
+  const std::string text = yaml.substr(0, comment_end) + "# " + out.sentence() + "\n" +
+                           yaml.substr(comment_end) +
+                           "  on-ext4: { failed: " + std::to_string(out.failed) +
+                           ", runs: " + std::to_string(out.runs) + " }\n";
+  if (const auto problem = reseeds::replace_text(saved.file, yaml, text, findings))
+    return tl::unexpected(*problem);
+  return out;
 }
 
 bool needs_fix_check(const Scenario& saved, const std::vector<std::string>& violated) {

@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 
+#include "model/campaign_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/trial.hpp"
@@ -47,6 +48,13 @@ struct SavedRun {
 [[nodiscard]] std::optional<std::string> add_reseeded_runs(const SavedRun& saved, Workers& workers,
                                                            const Findings& findings,
                                                            const ReseedOptions& options);
+
+// Runs a failure that was saved with the file system `posix` on ext4, with its own seed and the
+// following ones, and adds the result to the file's opening comment and to `found:`. A file that
+// has such a record keeps it. There is no result if `options` allow no runs, or if none checked it.
+[[nodiscard]] tl::expected<std::optional<Ext4Runs>, std::string> add_ext4_runs(
+    const SavedRun& saved, Workers& workers, const Findings& findings,
+    const ReseedOptions& options);
 
 struct FixCheck {
   std::uint32_t runs = 0;

@@ -145,7 +145,9 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
     out.report.says = trial.says_of(*own);
     out.reported = out.shows = *own;
     out.seed = found.seed.value_or(schedule.seed);
+    out.incident = found.incident;
     out.minimal = found.is_minimal;
+    out.report.on_ext4 = found.on_ext4;
   } else if (other != trial.signatures.end()) {
     // Something that it is anchored to happens no more; or it fails, but not as it did.
     const bool fits = other->what != "step-never-fired";

@@ -39,6 +39,7 @@ class SavedFailures {
     bool minimal = false;
     std::optional<Signature> reported{};  // This is the failure that `report` describes.
     std::uint64_t events = 0;
+    std::string incident{};  // of the checkup, if that found it and no seed
   };
   // Runs the file, and adds the result to replayed() or skipped(). If it passes, this repeats its
   // reseeded runs (reseeds.hpp), unless `stop` says so.

@@ -162,7 +162,7 @@ bool is_at_most(const std::string& low, const std::string& high) {
 }  // namespace settings
 
 SearchSettings::SearchSettings(const Scenario& scenario, const Vocabulary& vocabulary)
-    : features_(scenario.features()) {
+    : features_(scenario.features()), scenario_(scenario) {
   const std::size_t rounds = pick_rounds(scenario.tree());
   for (std::size_t round = 0; round < rounds; ++round) {
     Problems none;  // loading the scenario has read the same rounds
@@ -192,6 +192,24 @@ bool SearchSettings::allows(const std::string& path, const std::string& value) c
   return has_lower && has_higher;
 }
 
+void SearchSettings::read_checkup() const {
+  if (incidents_) return;
+  incidents_.emplace();
+  for (const CheckupIncident& each : scenario_.checkup()) {
+    if (each.omission) continue;
+    const auto schedule = scenario_.vary(each.variation);
+    if (!schedule) continue;
+    incidents_->push_back(settings::values_of(*schedule));
+    checked_in_incidents_.insert(schedule->check.begin(), schedule->check.end());
+  }
+}
+
+bool SearchSettings::checkup_has(const std::string& path, const std::string& value) const {
+  read_checkup();
+  return std::ranges::any_of(
+      *incidents_, [&](const Values& each) { return settings::value_at(each, path) == value; });
+}
+
 // A drawn value can also change the defaults of other settings, as a detector does for its
 // interval.
 bool SearchSettings::is_drawn(const std::string& path) const {
@@ -210,6 +228,8 @@ bool SearchSettings::is_drawn(const std::string& path) const {
 // What a mechanism promises depends on the timeline too, so the saved schedule decides that.
 bool SearchSettings::is_checked(const std::string& invariant, const Schedule& saved) const {
   if (checked_.contains(invariant) || std::ranges::count(saved.check, invariant) == 0) return true;
+  read_checkup();
+  if (checked_in_incidents_.contains(invariant)) return true;
   Schedule unlisted = saved;
   std::erase(unlisted.check, invariant);
   return std::ranges::count(invariants_to_check(unlisted), invariant) != 0;
@@ -227,14 +247,15 @@ std::string SearchSettings::mismatch(const Signature& failure, const Schedule& s
   const auto shown = [](const std::string& value) { return value.empty() ? "not set" : value; };
   const bool is_checked_now = features_ != nullptr || is_checked(check_name(failure), saved);
   for (const std::string& path : paths) {
-    if (!settings::matters(path, failure)) continue;
-
-    if (!is_checked_now && path.starts_with("check.")) continue;
     const std::string value = settings::value_at(values, path);
+    const bool needs_posix = path == "disk.filesystem" && value == "posix";
+    if (!needs_posix && !settings::matters(path, failure)) continue;
+    if (!is_checked_now && path.starts_with("check.")) continue;
     const std::string was = settings::value_at(original, path);
     if (allows(path, value) || allows(path, was)) continue;
     if (!as_found && settings::may_be_shrunk(path, value, saved)) continue;
     if (is_drawn(path) || settings::is_plain_machine(path, value)) continue;
+    if (checkup_has(path, value) || checkup_has(path, was)) continue;
     std::set<std::string> now;
     for (const Values& variant : variants_) now.insert(shown(settings::value_at(variant, path)));
     return fmt::format("another `{}` ({}, now {})", path, shown(was), fmt::join(now, " or "));

@@ -6,9 +6,9 @@
 // 2. The configuration of the system always matters, and so does whether the invariant that broke
 //    is still checked with the same parameters.
 // 3. The simulated hardware and the time allowed matter only to failures that depend on timing. A
-//    safety violation is a bug on any network.
+//    safety violation is a bug on any network. But one on `posix` need not be a bug on ext4.
 // 4. A value matches if the scenario has it or can pick it, however the scenario says so: in the
-//    file, through `extends`, by a flag or by default.
+//    file, through `extends`, by a flag, by default, or in an incident of its checkup.
 #pragma once
 
 #include <functional>
@@ -41,6 +41,8 @@ class SearchSettings {
   using Values = std::map<std::string, std::string>;  // by path: `cluster.nodes`
 
   [[nodiscard]] bool is_drawn(const std::string& path) const;
+  void read_checkup() const;
+  [[nodiscard]] bool checkup_has(const std::string& path, const std::string& value) const;
   [[nodiscard]] bool allows(const std::string& path, const std::string& value) const;
   [[nodiscard]] bool is_checked(const std::string& invariant, const Schedule& saved) const;
 
@@ -50,6 +52,10 @@ class SearchSettings {
   std::set<std::string> checked_;
   const FeatureSpace* features_;          // of the scenario, which outlives this; may be null
   mutable std::vector<Values> examples_;  // of the features, read when they are first needed
+  Scenario scenario_;
+  // Those of the checkup's incidents, which are also read when they are first needed.
+  mutable std::optional<std::vector<Values>> incidents_;
+  mutable std::set<std::string> checked_in_incidents_;
 };
 
 }  // namespace rejoin::sim

@@ -50,6 +50,25 @@ SeedTally::Failure& tallied_failure(SeedTally& tally, const Signature& signature
   return tally.failures.back();
 }
 
+// `run` is `seed N` or `incident NAME`.
+void add_coverage(const Trial& trial, const std::string& run, SeedTally& tally) {
+  sum_into_tally(trial, tally);
+  count_seed(trial.reached, tally.reached);
+  count_seed(trial.messages_sent, tally.messages_sent);
+  for (std::size_t i = 0; i < trial.warnings.size(); ++i) {
+    const bool has_code = i < trial.warning_codes.size();
+    // Nobody chose a drawn configuration, so there is nobody to advise about it.
+    if (!trial.features.names.empty() && has_code && trial.warning_codes[i] == "doubtful-setting")
+      continue;
+    // The verdict reports this if no seed has served the operation.
+    if (has_code && trial.warning_codes[i] == "never-served") continue;
+    const std::string shape = shape_of(trial.warnings[i]);
+    tally.warnings.try_emplace(shape, run + ": " + trial.warnings[i]);
+    if (has_code) tally.warning_codes.try_emplace(shape, trial.warning_codes[i]);
+  }
+  tally_guidance(trial, tally);
+}
+
 std::set<std::string> main_checks_in(const VerdictScope& scope) {
   std::set<std::string> out;
   for (const InvariantSpec& spec : Invariants::all()) {
@@ -71,22 +90,16 @@ void SeedTally::add(const Trial& trial) {
     first_vacuous = "seed " + std::to_string(trial.seed) + " is " + trial.says;
   if (trial.verdict == Verdict::unknown && unknown++ == 0) first_unknown = trial.seed;
   if (trial.failed()) failing.push_back(trial.seed);
-  sum_into_tally(trial, *this);
-  count_seed(trial.reached, reached);
-  count_seed(trial.messages_sent, messages_sent);
-  for (std::size_t i = 0; i < trial.warnings.size(); ++i) {
-    // Nobody chose a drawn configuration, so there is nobody to advise about it.
-    if (!trial.features.names.empty() && i < trial.warning_codes.size() &&
-        trial.warning_codes[i] == "doubtful-setting")
-      continue;
-    // The verdict reports this if no seed has served the operation.
-    if (i < trial.warning_codes.size() && trial.warning_codes[i] == "never-served") continue;
-    const std::string shape = shape_of(trial.warnings[i]);
-    warnings.try_emplace(shape, "seed " + std::to_string(trial.seed) + ": " + trial.warnings[i]);
-    if (i < trial.warning_codes.size()) warning_codes.try_emplace(shape, trial.warning_codes[i]);
-  }
-  tally_guidance(trial, *this);
+  add_coverage(trial, "seed " + std::to_string(trial.seed), *this);
   add_failures(trial);
+}
+
+void SeedTally::add_incident(const Trial& trial, const std::string& name) {
+  add_coverage(trial, "incident " + name, *this);
+  // Incidents share their labels. If a step without effect matters, its incident is vacuous.
+  std::erase_if(scope.requests.outcomes, [](const RequestOutcome& each) {
+    return each.kind == RequestKind::step && each.exercised == 0;
+  });
 }
 
 void SeedTally::add(const SeedTally& later) {

@@ -57,6 +57,9 @@ struct SeedTally {
   void add(const SeedTally& later);
   // Counts the ways in which it failed, but not its seed.
   void add_failures(const Trial& trial);
+  // Counts what an incident of the checkup has exercised and checked. It is no seed, and its
+  // failures are left to the caller.
+  void add_incident(const Trial& trial, const std::string& name);
   // Sets the figures of the record. Its groups are left to whoever saves them.
   void fill(CampaignRecord& record) const;
 

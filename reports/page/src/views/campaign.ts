@@ -9,6 +9,7 @@ import { count, seed_text } from '../format';
 import { heatmap } from '../table';
 import { failure_articles, other_files, replayed_articles } from './failures';
 import { checked } from './checked';
+import { checkup } from './checkup';
 import { regressions } from './history';
 import { searches, strikes } from './guidance';
 
@@ -124,6 +125,10 @@ export const campaign: Make<CampaignData> = (data) => {
 
   const has_other_failures =
     data.replayed?.length || data.others?.some((each) => each.verdict !== 'pass');
+  const incidents = (data.checkup ?? []).filter(
+    (each) => each.outcome !== 'left-out' && each.outcome !== 'not-run',
+  );
+  const harmed = incidents.filter((each) => each.outcome === 'fail').length;
   const unreached = data.unreached ?? [];
   const fact = (n: string, what: string, bad = false): HTMLElement =>
     h('div', { class: bad ? 'fact bad' : 'fact' }, h('b', {}, n), h('span', {}, what));
@@ -137,6 +142,9 @@ export const campaign: Make<CampaignData> = (data) => {
       h(
         'div',
         { class: 'facts' },
+        incidents.length
+          ? fact(`${harmed} of ${incidents.length}`, 'incidents failed', harmed > 0)
+          : null,
         fact(count(data.seeds), data.seeds === 1 ? 'seed' : 'seeds'),
         fact(count(data.failed), 'failed', data.failed > 0),
         data.unknown ? fact(count(data.unknown), 'undecided') : null,
@@ -149,6 +157,7 @@ export const campaign: Make<CampaignData> = (data) => {
       ),
       ...regressions(data.regressions),
       data.stopped ? h('p', { class: 'stopped' }, `Stopped early: ${data.stopped}.`) : null,
+      ...checkup(data),
       h(
         'h2',
         {},
@@ -167,7 +176,9 @@ export const campaign: Make<CampaignData> = (data) => {
       ...failure_articles(data, data.failures),
       ...replayed_articles(data, data.replayed),
       ...other_files(data),
-      data.undecided?.length ? h('h2', {}, 'Undecided seeds') : null,
+      data.undecided?.length
+        ? h('h2', {}, incidents.length ? 'Undecided runs' : 'Undecided seeds')
+        : null,
       ...failure_articles(data, data.undecided),
       ...checked(data),
       data.rate.length ? h('h2', {}, 'Failures by seed') : null,

@@ -50,17 +50,15 @@ export function failure_articles(
   return failures
     .toSorted((a, b) => b.seeds - a.seeds)
     .map((each) => {
-      const seed = `first seen with seed ${seed_text(each.first)}${each.mutant ? ' (a mutated input)' : ''}`;
-      const origin = `${seed}; ${each.shrunk ? `shrunk to ${each.shrunk}` : 'not shrunk'}`;
+      const incidents = each.incidents ?? [];
+      const seed = `seed ${seed_text(each.first)}${each.mutant ? ' (a mutated input)' : ''}`;
+      const first = incidents.length ? `in the incident ${incidents[0]}` : `with ${seed}`;
+      const [runs, noun] = each.seeds ? [each.seeds, 'seed'] : [incidents.length, 'incident'];
+      const origin = `first seen ${first}; ${each.shrunk ? `shrunk to ${each.shrunk}` : 'not shrunk'}`;
       return h(
         'article',
         { class: 'failure' },
-        h(
-          'div',
-          { class: 'big' },
-          h('b', {}, count(each.seeds)),
-          each.seeds === 1 ? 'seed' : 'seeds',
-        ),
+        h('div', { class: 'big' }, h('b', {}, count(runs)), runs === 1 ? noun : `${noun}s`),
         body(data, file, each.invariant, each, origin),
       );
     });
