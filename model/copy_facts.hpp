@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "model/fields.hpp"
@@ -23,13 +24,15 @@ struct ReplicasRead {
   REJOIN_FIELDS(keys)
 };
 
-// The node has claimed to be repaired, and has then answered a direct read of a key that it has
-// owned ever since.
+// The node has claimed to be repaired, and has then answered a direct read of a key that the
+// claim covers.
 struct RepairClaimTested {
   MonotonicTime started{};  // The claim covers the writes from before this start of its process.
   MonotonicTime claimed{};
   std::shared_ptr<const Operation> read{};  // never null
   std::string role{};  // Violation::role at the time of the read, which the fact may follow late
+  // If it has gained the key since the claim, this is when it last said that it was no owner.
+  std::optional<MonotonicTime> disowned{};
   REJOIN_FIELDS(started, claimed)
 };
 

@@ -1,6 +1,7 @@
 // How an external system shows which keys a node owns, claims a repair, and lets a node leave.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,12 +21,16 @@ struct RepairClaim {
   friend bool operator==(const RepairClaim&, const RepairClaim&) = default;
 };
 
+// A claim of repair covers the keys that the node has owned ever since, and maybe those it gains.
+enum class ClaimScope : std::uint8_t { kept_keys, gained_keys };
+
 struct Sharding {
   std::vector<std::string> not_owner{};  // conditions on the reply to a direct read
   RequestSpec owners{};                  // Without an `output`, its reply is searched.
   RepairClaim repaired{};
   RequestSpec leave{};
   std::optional<Duration> notices_after{};
+  ClaimScope repaired_covers = ClaimScope::kept_keys;
   friend bool operator==(const Sharding&, const Sharding&) = default;
 };
 

@@ -107,6 +107,7 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
     if (!is_client(from) && !is_client(to)) {
       traffic.node_bytes += bytes;
       if (options.node_traffic != nullptr) options.node_traffic->add(now, bytes);
+      if (node_watcher) node_watcher(from, to, frame);
     }
     if (tag.purpose == Purpose::repair) listener.on_repair_sent(from, to, frame, tag, bytes);
     if (!options.topology.sites.empty()) count_zones(from, to, tag.purpose, bytes);

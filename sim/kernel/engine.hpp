@@ -202,6 +202,7 @@ struct Engine final : Carrier {
   std::uint64_t weather_seed = options.seed;  // see FreshWeather
   KernelListener& listener;
   TraceSink* const trace;
+  std::function<void(Address from, Address to, ByteView frame)> node_watcher;
   MonotonicTime now{};
   std::uint64_t events = 0;
   std::uint64_t sequence = 0;  // of the last entry that was scheduled

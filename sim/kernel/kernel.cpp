@@ -223,6 +223,10 @@ void Kernel::add_host(HostSpec spec) {
   impl_->hosts.push_back(std::make_unique<Host>(impl_->engine, std::move(spec), impl_->stops));
 }
 
+void Kernel::watch_node_messages(std::function<void(Address, Address, ByteView)> watcher) {
+  impl_->engine.node_watcher = std::move(watcher);
+}
+
 void Kernel::change_weather(const FreshWeather& weather) {
   impl_->fresh = weather;
   if (events() >= weather.after_event) impl_->turn_weather();
@@ -432,7 +436,7 @@ Process* Kernel::process(Address host) {
   return found == nullptr ? nullptr : found->process();
 }
 
-Resident* Kernel::resident(Address host) {
+Resident* Kernel::resident(Address host) const {
   const Host* const found = impl_->find(host);
   return found == nullptr ? nullptr : found->resident();
 }

@@ -223,6 +223,9 @@ class Kernel {
   // ---- Setting up ----
   void add_host(HostSpec host);
   void change_weather(const FreshWeather& weather);
+  // Replaces the function that sees each message between two nodes as it is sent, even if it will
+  // be lost. That function may only schedule control events.
+  void watch_node_messages(std::function<void(Address from, Address to, ByteView frame)> watcher);
   // Puts a durable file on a host's disk. Only while the host is down.
   void provision(Address host, std::string_view file, ByteView data);
 
@@ -294,7 +297,7 @@ class Kernel {
   [[nodiscard]] Process* process(Address host);
   // Null unless the host is up, and runs real programs.
   [[nodiscard]] Operable* operable(Address host);
-  [[nodiscard]] Resident* resident(Address host);
+  [[nodiscard]] Resident* resident(Address host) const;
   // Logs Disk::take_damage on that host, and returns it.
   std::string report_damage(Address host);
   [[nodiscard]] Network& network();

@@ -103,8 +103,9 @@ std::vector<sim::Override> aimed_at_roles(const std::vector<sim::Override>& over
                                           const sim::Tree& cluster) {
   constexpr std::string_view kSystem = "cluster.system.";
   constexpr std::array kOfClients = {
-      "headers", "acknowledged", "not-found",  "definitely-failed", "functions", "driver", "client",
-      "leader",  "retries",      "redis-user", "redis-password",    "s3",        "proto"};
+      "headers",        "acknowledged", "not-found", "definitely-failed", "functions",
+      "driver",         "client",       "leader",    "retries",           "redis-user",
+      "redis-password", "s3",           "proto",     "repaired-covers"};
   const sim::Tree* const roles = cluster.find("roles");
   std::vector<sim::Override> out;
   for (const sim::Override& each : overrides) {
@@ -157,6 +158,7 @@ void erase_unused_settings(sim::Tree& system) {
   for (const char* const key : {"tls", "redis-user", "redis-password", "headers", "proto", "s3"}) {
     if (!used.contains(key)) system.erase(key);
   }
+  if (system.find("repaired") == nullptr) system.erase("repaired-covers");
   // The statuses are for the protocol of these, and probes may speak any.
   if (system.find("read") != nullptr && system.find("write") != nullptr) return;
   for (const char* const key : {"acknowledged", "not-found", "definitely-failed"})

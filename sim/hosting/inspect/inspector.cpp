@@ -42,15 +42,36 @@ Inspector::Inspector(const RunPorts& run, ClusterSlot& cluster)
   });
   const bool has_direct_read = !options.system.requests.direct_read.empty();
   watches_returns_ = (may_ask_early || has_direct_read) && has_final_check();
+  const auto covers_gains = [](const SystemOptions* system) {
+    return system->sharding.repaired_covers == ClaimScope::gained_keys;
+  };
+  if (std::ranges::any_of(systems_in(options), covers_gains)) gains_.emplace(prober_, claims_);
 }
 
 FactSet Inspector::interests() const {
   return fact_set<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
-                  fact::FaultInjected, fact::Logged, fact::OperationReturned>();
+                  fact::FaultInjected, fact::Logged, fact::OperationReturned>() |
+         (gains_ ? fact_set<fact::OperationInvoked, fact::FaultEnded>() : FactSet{});
+}
+
+void Inspector::tell_gain_watch(const FactSource& source, const Fact& fact) {
+  if (const auto* const line = std::get_if<fact::Logged>(&fact)) {
+    if (line->is<logged::Output>()) gains_->on_output(source.node);
+    if (line->is<logged::ProcessRevived>()) gains_->on_stop(source.node);
+  } else if (const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    gains_->on_invoked(invoked->operation);
+  } else if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact)) {
+    gains_->on_returned(returned->operation);
+  } else {
+    if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact)) gains_->on_stop(source.node);
+    gains_->on_disturbance();
+  }
 }
 
 void Inspector::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   if (source.twin) return;
+  if (gains_) tell_gain_watch(source, fact);
+  if (is_any<fact::OperationInvoked, fact::FaultEnded>(fact)) return;
   if (const auto* const line = std::get_if<fact::Logged>(&fact))
     return returns_.on_line(source.node, *line);
   if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact))
@@ -90,6 +111,7 @@ void Inspector::witness(const CopyReads& reads) {
     has_doubtful_read_ = has_doubtful_read_ || (is_relied_on && (has_driver || !each.is_alone));
     has_shared_read_ = has_shared_read_ || (is_answered_read(each.read) && !each.is_alone);
     claims_.observe(each);
+    if (gains_) gains_->observe(each);
   }
   ReplicaReader::witness(reads);
   if (prober_.shows_owners()) claims_.on_owners_known();
@@ -117,6 +139,8 @@ void Inspector::complete(ReplicaCensus& census) const {
 }
 
 void Inspector::examine_reads(const std::function<void()>& done) {
+  // The nodes may now be cut off from each other, and the keys that they gain then do not count.
+  if (gains_) gains_->end();
   const bool has_peers = nodes_that(schedule_.cluster, &Role::holds_data).size() > 1;
   if (!has_peers || (!checks_agreement() && !has_doubtful_read_)) return done();
   // A wrong answer is wrong wherever it came from.

@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 
+#include "sim/hosting/inspect/gain_watch.hpp"
 #include "sim/hosting/inspect/own_copies.hpp"
 #include "sim/hosting/inspect/return_watch.hpp"
 #include "sim/system/reads/replica_reader.hpp"
@@ -43,6 +44,7 @@ class Inspector final : public ReplicaReader {
   [[nodiscard]] std::optional<ReplicaReads> repairable_copies() const override;
 
  private:
+  void tell_gain_watch(const FactSource& source, const Fact& fact);
   void witness(const CopyReads& reads) override;
   [[nodiscard]] bool may_converge() const override;
   void complete(ReplicaCensus& census) const override;
@@ -55,6 +57,7 @@ class Inspector final : public ReplicaReader {
   Prober& prober_;
   RepairClaims claims_;
   ReturnWatch returns_{prober_, claims_};
+  std::optional<GainWatch> gains_;  // only if some claim covers gained keys
   OwnCopies own_copies_{prober_};
   bool checks_claims_ = false;
   bool watches_returns_ = false;

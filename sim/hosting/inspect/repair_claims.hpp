@@ -2,14 +2,15 @@
 //
 // Invariants:
 // 1. A claim belongs to one process, and covers the writes acknowledged before that started.
-// 2. It covers only the keys that the node has owned ever since. Ownership is visible only when the
-//    node is asked, so a key stays covered while it is seen as owned at least once a second, or
-//    while nothing has happened that could move it.
+// 2. It covers the keys that the node has owned ever since, and with `repaired-covers: gained-keys`
+//    all that it answers for as an owner. See tenure.hpp.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
+#include "sim/hosting/inspect/tenure.hpp"
 #include "sim/invariants/reads/copies.hpp"
 #include "sim/system/ports.hpp"
 
@@ -24,8 +25,8 @@ class RepairClaims {
   struct Claim {
     MonotonicTime started{};
     MonotonicTime at{};
-    MonotonicTime calm_until{};  // Until then, all members were up and no fault was in force.
-    std::map<Key, std::optional<MonotonicTime>> seen_owned{};  // None: it is no longer covered.
+    Tenure::Terms terms{};
+    std::map<Key, Tenure> tenures{};
   };
   void add(NodeId node, const Claim& claim) { claims_[node] = claim; }
   void withdraw(NodeId node) { claims_.erase(node); }
@@ -38,6 +39,8 @@ class RepairClaims {
   void observe(const Operation& read);
 
   [[nodiscard]] bool has_claim(NodeId node) const { return claims_.contains(node); }
+  // Null unless the node's running process had made its claim when the read began.
+  [[nodiscard]] const Claim* claim_before(const Operation& read) const;
   // Whether some node has answered with less than it would have to if it owned every key.
   [[nodiscard]] bool has_stale_answer() const { return has_stale_answer_; }
   [[nodiscard]] bool knows_owners() const { return knows_owners_; }
@@ -46,7 +49,7 @@ class RepairClaims {
   [[nodiscard]] std::uint64_t skipped() const { return knows_owners_ ? skipped_ : 0; }
 
  private:
-  void test(const Operation& read, const Claim& claim);
+  void test(const Operation& read, const Claim& claim, std::optional<MonotonicTime> disowned);
 
   const RunPorts& run_;
   const bool owns_all_;

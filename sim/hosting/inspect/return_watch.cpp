@@ -78,11 +78,12 @@ void ReturnWatch::begin_reads(const LifePtr& life) {
   if (!life->claim.empty()) {
     has_claim_ = true;
     const ReplicaCensus census = prober_.census();
-    claims_.add(
-        life->node,
-        {.started = life->started,
-         .at = prober_.now(),
-         .calm_until = census.down.empty() && !census.has_faults ? kForever : prober_.now()});
+    const Sharding& sharding = system_on(prober_.schedule().cluster, life->node).sharding;
+    const Tenure::Terms terms = {
+        .calm_until = census.down.empty() && !census.has_faults ? kForever : prober_.now(),
+        .covers_gains = sharding.repaired_covers == ClaimScope::gained_keys,
+        .has_lists = !sharding.owners.empty()};
+    claims_.add(life->node, {.started = life->started, .at = prober_.now(), .terms = terms});
   }
   prober_.after(0ns, [this, life] { go_on(life); });
 }

@@ -73,6 +73,9 @@ inline Choices choices_of(Step::Origin /*any*/) {
 inline Choices choices_of(ValueEncoding /*any*/) {
   return {"auto", "plain", "base64", "hex", "json"};
 }
+inline Choices choices_of(ClaimScope /*any*/) {
+  return {"kept-keys", "gained-keys"};
+}
 inline Choices choices_of(Consistency /*any*/) {
   return {kConsistencyNames.begin(), kConsistencyNames.end()};
 }

@@ -157,6 +157,30 @@ class Claims(Sharded):
         self.assertIn("stale-after-return", warnings(self.passing(text)))
 
 
+class Gains(Sharded):
+    FORMS = (("", {}), ("foreign=404", {"owners": OWNERS}))
+
+    def departure(self, traits, **keys):
+        """node-2 restarts, and then gains key-3 and key-6."""
+        system = program(traits, repaired=LOGGED, repaired_covers="gained-keys", leave=DRAIN, **keys)
+        return scenario(system, LOAD, RESTART, "after: 1s, leave: node-3", "after: 2s")
+
+    def test_a_key_that_is_served_for_one_round_trip_without_its_data_is_found(self):
+        for traits, keys in self.FORMS:
+            with self.subTest(traits):
+                found = self.violation(FRESH, self.departure(f"pulls=0 {traits}", **keys))
+                self.assertEqual(found["code"], "gained-key")
+                self.assertRegex(found["says"], "node-2 .* gained key-[36]")
+
+    def test_a_key_whose_data_is_never_sent_again_is_found(self):
+        self.assertEqual(self.broken(self.departure("handover=1")), {FRESH})
+
+    def test_a_node_may_refuse_a_key_that_it_has_gained(self):
+        for traits, keys in self.FORMS:
+            with self.subTest(traits):
+                self.passing(self.departure(f"pulls=0.7 awaits-gains {traits}", **keys))
+
+
 class Hosted(Sharded):
     def test_a_library_tells_not_mine_from_not_ready(self):
         self.assertEqual(self.passing(scenario(library()))["warnings"], [])

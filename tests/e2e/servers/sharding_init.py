@@ -29,6 +29,7 @@ class Init(Sharded):
         for part in (*COMPLETE.values(), "extends:", FRESH, "splits", "scale-out", "scale-in", "replacements"):
             self.assertIn(part, active)
         self.assertRegex(active, "notices-after: [34]s")
+        self.assertIn("repaired-covers: gained-keys", active)
         for nodes in 2, 3, 7:
             self.call(0, "validate", FILE, "--set", f"cluster.nodes={nodes}")
 
@@ -46,6 +47,7 @@ class Init(Sharded):
             self.assertIn(f"cluster.system.{key}=", output.partition("Missing")[2])
             self.assertIn(f"MISSING: without `{key}`", self.written())
         self.assertNotIn(FRESH, self.written())
+        self.assertNotIn("repaired-covers", self.written())
 
     def test_not_found_from_another_node_does_not_prove_a_delete(self):
         # The server takes DELETE for a read, and the node that does not own the key answers 404.

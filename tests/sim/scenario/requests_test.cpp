@@ -130,6 +130,26 @@ TEST_CASE("probes take the same fields as operations") {
   CHECK(system_of("repaired: { logged: synced }").sharding.repaired.logged == "synced");
 }
 
+TEST_CASE("repaired-covers is written only if it is not the default") {
+  const std::string claim = "repaired: ready\n    repaired-covers: ";
+  CHECK(system_of(claim + "gained-keys").sharding.repaired_covers == ClaimScope::gained_keys);
+  CHECK(to_yaml(*load(file_with(claim + "kept-keys"))) ==
+        to_yaml(*load(file_with("repaired: ready"))));
+}
+
+TEST_CASE("repaired-covers needs a claim, and keys that can move") {
+  const auto is_rejected = [](const std::string& text, const char* why) {
+    const auto schedule = load(text);
+    return !schedule && schedule.error().find(why) != std::string::npos;
+  };
+  CHECK(is_rejected(file_with("repaired-covers: gained-keys"), "needs `repaired`"));
+  CHECK(is_rejected(file_with("repaired: ready\n    repaired-covers: all"), "gained-keys"));
+  CHECK(is_rejected(
+      "format: 1\ntimeline: []\ncluster:\n"
+      "  system: { program: ./server, repaired: ready, repaired-covers: gained-keys }\n",
+      "needs `cluster.replication`"));
+}
+
 TEST_CASE("a written request is short, and omits defaults") {
   const std::string text = to_yaml(*load(file_with(R"(read: { request: "GET :80/r", encoding: auto }
     write: { request: "PUT :80/w", before: { request: "GET :80/b", as: token } })")));

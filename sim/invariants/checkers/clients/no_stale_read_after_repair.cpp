@@ -48,7 +48,10 @@ class NoStaleReadAfterRepair final : public Invariant {
     } else if (const auto* returned = std::get_if<fact::OperationReturned>(&event.fact)) {
       judge(event, returned->operation, world);
     } else if (const auto* tested = std::get_if<fact::RepairClaimTested>(&event.fact)) {
-      const Claim made{tested->claimed, tested->started, Claim::By::process};
+      const Claim made{.at = tested->claimed,
+                       .since = tested->started,
+                       .by = Claim::By::process,
+                       .disowned = tested->disowned};
       check(event, *tested->read, made, world, tested->role);
     } else {
       claims_.erase(node);  // a claim is made by one life of the node
@@ -77,6 +80,7 @@ class NoStaleReadAfterRepair final : public Invariant {
     MonotonicTime since{};  // It covers the writes that were acknowledged before this.
     By by{};
     bool is_dated_by_leader = false;
+    std::optional<MonotonicTime> disowned{};  // The process gained the key of the read after this.
   };
 
   // When it was seen to begin, whatever the node says. One that nobody saw begins as it ends.
@@ -161,7 +165,9 @@ class NoStaleReadAfterRepair final : public Invariant {
                     ", older than the " + version_text(missed->id, world) + " acknowledged at " +
                     to_seconds_text(missed->returned.value_or(missed->invoked)),
             .evidence = evidence.lines(),
-            .code = made.by == Claim::By::gate ? "never-repaired" : "incomplete-repair",
+            .code = made.by == Claim::By::gate ? "never-repaired"
+                    : made.disowned            ? "gained-key"
+                                               : "incomplete-repair",
             .fields = details.take(),
             .role = role,
             .subject = {.write = missed->id}});
@@ -172,11 +178,15 @@ class NoStaleReadAfterRepair final : public Invariant {
                                       const World& world, Evidence& evidence) {
     const std::string what = "a direct read of " + read.key;
     evidence.add_event(made.since, read.via, "starts")
-        .add_event(made.at, read.via, "claims to be repaired")
-        .add_event(now, read.via, "answers " + what + " with " + returned_text(read, world))
+        .add_event(made.at, read.via, "claims to be repaired");
+    if (made.disowned)
+      evidence.add_event(*made.disowned, read.via, "says that it does not own " + read.key);
+    evidence.add_event(now, read.via, "answers " + what + " with " + returned_text(read, world))
         .citing(read.observed);
-    return " started at " + to_seconds_text(made.since) + " and claimed to be repaired at " +
-           to_seconds_text(made.at) + ", then answered " + what;
+    const std::string claimed = " started at " + to_seconds_text(made.since) +
+                                " and claimed to be repaired at " + to_seconds_text(made.at);
+    if (!made.disowned) return claimed + ", then answered " + what;
+    return claimed + ". It later gained " + read.key + ", and as its owner answered a direct read";
   }
 
   static std::string describe_partition(const Operation& read, const Claim& made,
@@ -220,8 +230,8 @@ class NoStaleReadAfterRepair final : public Invariant {
     "force until the process ends or the node stops owning the partition. A Raft follower need "
     "only be as fresh as the commit index that its leader sent it, which may have been delayed. "
     "In an external system, `cluster.system.repaired` says how a node claims a repair. rejoin then "
-    "reads its keys at once, "
-    "and those that it has owned since the claim must be as fresh as the start of its process.",
+    "reads its keys at once, and those that it has owned since the claim must be as fresh as the "
+    "start of its process. With `repaired-covers: gained-keys`, so must those that it gains later.",
     {.example = "versions: hlc\n"
                 "sync: rejoin-sync\n"
                 "timeline:\n"

@@ -71,6 +71,10 @@ const Form<Sharding> kShardingForm = {
      "How a node claims to have caught up after its start: `ready`, a request that succeeds, or "
      "{ logged: PATTERN }",
      by<read_repaired>, repaired_tree},
+    member<&Sharding::repaired_covers>(
+        "repaired-covers", "claim-scope",
+        "The keys that the claim of `repaired` covers: `kept-keys`, which the node has owned ever "
+        "since (default), or `gained-keys`, which adds those that it comes to own later"),
     {"leave", "request",
      "How the step `leave` tells a node to hand over its data: a request, or { run: COMMAND } "
      "(default: SIGTERM)",
@@ -95,6 +99,13 @@ void read_sharding(ReadContext& in, const Tree& keys, SystemOptions& out) {
   };
   if (out.sharding.notices_after.value_or(1s) < 100ms || out.sharding.notices_after > 1h)
     reject("notices-after", "must be between 100ms and 1h", "");
+  if (out.sharding.repaired.empty()) {
+    reject("repaired-covers", "needs `repaired`, which says how a node claims to have caught up",
+           "add `repaired`, or remove `repaired-covers`");
+  } else if (in.schedule.cluster.copies == 0) {
+    reject("repaired-covers", "needs `cluster.replication`, the number of copies of a key",
+           "without that, every node owns every key and gains none");
+  }
   if (out.name != kProgramSystem) {
     const std::string why = "applies only to unmodified programs";
     reject("not-owner", why, "answer direct reads with \"not-owner\" or REJOIN_NOT_OWNER instead");

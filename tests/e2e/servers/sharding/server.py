@@ -58,6 +58,9 @@ def on_message(sender, kind, body):
         broadcast("sync", records)
     elif kind == "sync":
         after(STARTED + seconds("sync") - time.time(), lambda: merge(body))
+    elif kind == "bye" and "pulls" in TRAITS:
+        gone.add(sender)
+        after(seconds("pulls"), lambda: broadcast("hello", {}))
     elif kind == "bye":
         gone.add(sender)
         after(seconds("handover"), lambda: merge(body))
@@ -108,6 +111,8 @@ def read(key):
     if is_mine("disowns") or (ME not in owners(key) and "leftovers" not in TRAITS):
         return int(TRAITS.get("foreign", 421)), ""
     if is_mine("stuck") or ("fenced" in TRAITS and time.time() < STARTED + seconds("sync") + 0.1):
+        return 503, ""
+    if "awaits-gains" in TRAITS and gone and key not in records:
         return 503, ""
     return (404, "") if value is None else (200, value)
 

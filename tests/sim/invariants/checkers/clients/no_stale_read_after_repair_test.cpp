@@ -50,6 +50,31 @@ TEST_CASE("no-stale-read-after-repair applies the same rule to the claim of a pr
   CHECK(story.violations().front().role == "restarted");
 }
 
+TEST_CASE("no-stale-read-after-repair says that the node had gained the key") {
+  Story story({kName});
+  story.cluster().at(10s).write(request(1, 1), "k");
+  story.at(30s).write(request(1, 2), "k");
+  const auto answer = [&story](ResultKind result, std::vector<RequestId> observed) {
+    Operation read;
+    read.kind = OperationKind::read;
+    read.key = "k";
+    read.via = NodeId(3);
+    read.result = result;
+    read.observed = std::move(observed);
+    story.at(50s).tell(3, fact::RepairClaimTested{.started = MonotonicTime(20s),
+                                                  .claimed = MonotonicTime(21s),
+                                                  .read = std::make_shared<const Operation>(read),
+                                                  .disowned = MonotonicTime(40s)});
+  };
+  // The second write came before the gain, but after the start of the process.
+  answer(ResultKind::value, {request(1, 1)});
+  CHECK(story.violations().empty());
+  answer(ResultKind::not_found, {});
+  REQUIRE(story.violations().size() == 1);
+  CHECK(story.violations().front().code == "gained-key");
+  CHECK(story.violations().front().says.find("later gained k") != std::string::npos);
+}
+
 TEST_CASE("no-stale-read-after-repair accepts what was written after the repair started") {
   Story story({kName});
   story.cluster().at(10s).write(request(1, 1), "k");
