@@ -82,7 +82,8 @@ struct Finding {
   const Excuse* excuse = nullptr;  // one that the checker has verified
 };
 
-class Machines;  // sim/invariants/machines.hpp
+class Machines;          // sim/invariants/machines.hpp
+class ResourceEvidence;  // sim/invariants/resources/usage.hpp
 
 // What invariants must know of a run, mostly of its end, and no fact tells.
 struct Aftermath {
@@ -110,6 +111,7 @@ struct Aftermath {
   const std::vector<Probe>* probes = nullptr;
   // Runs the schedule again without its faults. Only at_end may call it, and it may be empty.
   std::function<void(const ProbeWitness&)> probe_without_faults{};
+  ResourceEvidence* resources = nullptr;  // with the trait `needs_resources`
 
   // Whether the user asked for the invariant. Otherwise it runs as a guarantee or an audit.
   [[nodiscard]] bool is_requested(std::string_view invariant) const;
@@ -259,6 +261,7 @@ struct InvariantTraits {
   bool needs_final_reads = false;  // the last read of a key is retried if it gets no answer
   bool reads_claims = false;       // unless nodes report their repairs, it needs `repaired`
   bool needs_probes = false;       // it needs Aftermath::probes
+  bool needs_resources = false;    // it needs Aftermath::resources
 };
 
 struct InvariantSpec {

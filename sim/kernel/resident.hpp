@@ -20,6 +20,7 @@ namespace rejoin::sim {
 
 class Disk;
 class Operable;
+struct ResourceCounts;  // model/resource_counts.hpp
 
 // What the device did with the data of a flush. The flush's status says what it reported.
 enum class Flushed : std::uint8_t { written, dropped, only_cached, misdirected };
@@ -49,6 +50,8 @@ class Resident {
   virtual bool disarm_crash(std::uint64_t /*key*/) { return false; }
   // Passes the contents of all files to Hardware::show, as changes of that kind.
   virtual void list_files(FileChange::Kind /*kind*/) {}
+  // Adds the descriptors and threads of its programs, which notice nothing of it.
+  virtual void count_resources(ResourceCounts& /*counts*/) const {}
   // The run is over, and its verdict is about to be decided.
   virtual void on_run_end() {}
 

@@ -21,6 +21,8 @@ class Capture : public Request {
 
   // Null if there is no such request.
   [[nodiscard]] static Request* current() { return current_; }
+  // Returns the request that has applied so far.
+  static Request* replace(Request* request) { return std::exchange(current_, request); }
 
  private:
   static inline constinit thread_local Request* current_ = nullptr;

@@ -17,6 +17,8 @@ class FileKeeper {
 
   // Null if nobody wants the files.
   [[nodiscard]] static FileKeeper* current() { return current_; }
+  // Returns the keeper that has applied so far.
+  static FileKeeper* replace(FileKeeper* keeper) { return std::exchange(current_, keeper); }
   [[nodiscard]] const std::string& directory() const { return directory_; }
 
   // The first file that could not be written, and why. Empty if there is none.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -76,6 +77,8 @@ struct RunOptions {
   ProbeWitness probe_witness{};
   // With a ReplicaReader: no replica is read until the end, and then these copies are.
   const ReplicaReads* unread_copies = nullptr;
+  // If it is set, it is asked after each control event, and true ends the run with an empty record.
+  std::function<bool()> has_seen_enough{};
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

@@ -58,6 +58,8 @@ class RunObserver : public TraceSink {
   virtual void on_drained(const Step&, MonotonicTime /*last_invoked*/) {}
   // The run itself has read a copy. That is not part of the history.
   virtual void on_direct_read(const CopyRead& /*copy*/) {}
+  // The run itself sends a request to a node, which may make the nodes talk to each other.
+  virtual void on_inspection() {}
   // After the verdict.
   virtual void on_end(const RunRecord& /*record*/) {}
 

@@ -87,6 +87,9 @@ class RunningSystem {
     return {};
   }
 
+  // Calls `run`, which runs another schedule. Its packets and files are not kept for the user.
+  virtual void run_aside(const std::function<void()>& run) { run(); }
+
   // ---- The end. The first three add to RunPorts::record. ----
   // The record has the metrics that every system has.
   virtual void add_metrics() {}

@@ -55,6 +55,9 @@ struct OperationMessage {
   std::vector<NodeId> owners{};  // of a write, according to its coordinator
 };
 
+// Acknowledgements and the full segments of a long transfer are `other`.
+enum class PacketKind : std::uint8_t { message, handshake, other };
+
 // A system as a schedule configures it. The schedule must outlive it.
 class System {
  public:
@@ -107,6 +110,8 @@ class System {
   [[nodiscard]] virtual bool answers_direct_reads() const { return true; }
   // Whether only a run can tell if its nodes publish fact::LeadingShown.
   [[nodiscard]] virtual bool may_show_leader() const { return false; }
+  // Whether its nodes have descriptors and threads (Resident::count_resources).
+  [[nodiscard]] virtual bool has_processes() const { return false; }
   // Whether its nodes repair partitions.
   [[nodiscard]] virtual bool repairs() const { return false; }
   [[nodiscard]] virtual bool keeps_hints() const { return false; }
@@ -140,6 +145,9 @@ class System {
   [[nodiscard]] virtual std::optional<OperationMessage> interpret(MessageKind /*kind*/,
                                                                   ByteView /*frame*/) const {
     return std::nullopt;
+  }
+  [[nodiscard]] virtual PacketKind packet_kind(ByteView /*frame*/) const {
+    return PacketKind::message;
   }
   // Finds the written values in its messages and stores. The log outlives the reader.
   [[nodiscard]] virtual std::unique_ptr<ValueReader> value_reader(ValueLog& /*log*/) const {

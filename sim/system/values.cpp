@@ -8,9 +8,11 @@
 namespace rejoin::sim {
 
 std::size_t ValueLog::add(ValueEvent event) {
-  events_.push_back(std::move(event));
-  if (events_.back().is_certain && listener_) listener_(events_.back());
-  return events_.size() - 1;
+  if (overflow_ == Overflow::stops || events_.size() < events_max_) events_.emplace_back();
+  const std::size_t number = added_++;
+  const ValueEvent& added = events_[place_of(number)] = std::move(event);
+  if (added.is_certain && listener_) listener_(added);
+  return number;
 }
 
 std::size_t ValueLog::add_sending(const MessageEvent& now, const CarriedValue& value,
@@ -31,15 +33,16 @@ std::size_t ValueLog::add_sending(const MessageEvent& now, const CarriedValue& v
 }
 
 ValueEvent ValueLog::sequel_to(std::size_t sent, const MessageEvent& now) const {
-  CHECK_THAT(sent < events_.size() && events_[sent].kind == ValueEvent::Kind::sent);
-  ValueEvent out = events_[sent];
-  CHECK_THAT(out.at <= now.at);
+  CHECK_THAT(sent < added_);
+  ValueEvent out = events_[place_of(sent)];
+  CHECK_THAT(out.kind == ValueEvent::Kind::sent && out.at <= now.at);
   out.at = now.at;
   out.event = now.event;
   return out;
 }
 
 std::size_t ValueLog::add_receipt(const MessageEvent& now, std::size_t sent) {
+  if (is_forgotten(sent)) return sent;
   ValueEvent event = sequel_to(sent, now);
   event.kind = ValueEvent::Kind::received;
   std::swap(event.host, event.peer);
@@ -57,22 +60,26 @@ void ValueLog::add_loss(const MessageEvent& now, std::size_t sent, ValueEvent::L
 }
 
 void ValueLog::confirm(std::size_t event) {
-  CHECK_THAT(event < events_.size());
-  events_[event].is_certain = true;
-  if (listener_) listener_(events_[event]);
+  CHECK_THAT(event < added_);
+  if (is_forgotten(event)) return;
+  events_[place_of(event)].is_certain = true;
+  if (listener_) listener_(events_[place_of(event)]);
 }
 
 void ValueLog::withdraw(std::size_t event) {
-  CHECK_THAT(event < events_.size() && !events_[event].is_certain);
+  if (is_forgotten(event)) return;
+  CHECK_THAT(event < added_ && !events_[place_of(event)].is_certain);
   withdrawn_.insert(event);
 }
 
 std::vector<ValueEvent> ValueLog::take() {
+  CHECK_THAT(overflow_ == Overflow::stops);
   std::vector<ValueEvent> out;
   for (std::size_t i = 0; i < events_.size(); ++i) {
     if (!is_withdrawn(i)) out.push_back(std::move(events_[i]));
   }
   events_.clear();
+  added_ = 0;
   withdrawn_.clear();
   losses_.clear();
   return out;

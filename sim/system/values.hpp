@@ -48,14 +48,27 @@ class ValueLog {
   using Listener = std::function<void(const ValueEvent&)>;
   static constexpr std::size_t kEventsMax = 500'000;
 
-  explicit ValueLog(Listener listener = {}, std::size_t events_max = kEventsMax)
-      : listener_(std::move(listener)), events_max_(events_max) {}
+  // With `forgets`, new events replace the oldest, which then count as withdrawn. Such a log only
+  // serves its listener.
+  enum class Overflow : std::uint8_t { stops, forgets };
+
+  explicit ValueLog(Listener listener = {}, std::size_t events_max = kEventsMax,
+                    Overflow overflow = Overflow::stops)
+      : listener_(std::move(listener)), events_max_(events_max), overflow_(overflow) {}
 
   // Once it is full, no further message or file is examined.
-  [[nodiscard]] bool is_full() const { return events_.size() >= events_max_; }
+  [[nodiscard]] bool is_full() const {
+    return overflow_ == Overflow::stops && events_.size() >= events_max_;
+  }
   // This includes the events that were withdrawn.
   [[nodiscard]] const std::vector<ValueEvent>& events() const { return events_; }
-  [[nodiscard]] bool is_withdrawn(std::size_t event) const { return withdrawn_.contains(event); }
+  [[nodiscard]] bool is_withdrawn(std::size_t event) const {
+    return is_forgotten(event) || withdrawn_.contains(event);
+  }
+  // None if the event is forgotten.
+  [[nodiscard]] RequestId write_of(std::size_t event) const {
+    return is_forgotten(event) ? RequestId{} : events_[place_of(event)].write;
+  }
 
   // These three return the number of the new event.
   std::size_t add(ValueEvent event);
@@ -75,9 +88,15 @@ class ValueLog {
 
  private:
   [[nodiscard]] ValueEvent sequel_to(std::size_t sent, const MessageEvent& now) const;
+  [[nodiscard]] bool is_forgotten(std::size_t event) const {
+    return event + events_.size() < added_;
+  }
+  [[nodiscard]] std::size_t place_of(std::size_t event) const { return event % events_.size(); }
 
   Listener listener_;
   std::size_t events_max_;
+  Overflow overflow_;
+  std::size_t added_ = 0;
   std::vector<ValueEvent> events_;
   std::set<std::size_t> withdrawn_;
   std::set<std::pair<std::size_t, ValueEvent::Loss>> losses_;

@@ -14,6 +14,8 @@
 #include "sim/hosting/inspect/inspector.hpp"
 #include "sim/hosting/inspect/rejected_replies.hpp"
 #include "sim/hosting/inspect/separation.hpp"
+#include "sim/linux/captures.hpp"
+#include "sim/linux/file_keeper.hpp"
 #include "sim/system/cluster.hpp"
 
 namespace rejoin::sim {
@@ -109,6 +111,16 @@ class OwnRun final : public RunningSystem {
   }
   [[nodiscard]] bool outlives_failure() const override {
     return !ends_at_first_failure(schedule_) && !(cluster_.state && cluster_.state->ends_run());
+  }
+
+  void run_aside(const std::function<void()>& other) override {
+    PacketRequest* const packets = Capture<PacketRequest>::replace(nullptr);
+    CoreRequest* const cores = Capture<CoreRequest>::replace(nullptr);
+    FileKeeper* const keeper = FileKeeper::replace(nullptr);
+    other();
+    Capture<PacketRequest>::replace(packets);
+    Capture<CoreRequest>::replace(cores);
+    FileKeeper::replace(keeper);
   }
 
   // A process that keeps exiting must get the time to fail.

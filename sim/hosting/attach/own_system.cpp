@@ -148,6 +148,17 @@ class OwnSystem final : public System {
   [[nodiscard]] bool answers_direct_reads() const override {
     return sim::answers_direct_reads(schedule_);
   }
+  [[nodiscard]] bool has_processes() const override {
+    return spec_ != nullptr && spec_->is_program;
+  }
+  [[nodiscard]] PacketKind packet_kind(ByteView frame) const override {
+    constexpr std::size_t kFullSegmentBytes = 1'400;
+    if (spec_->inspect_packet == nullptr) return PacketKind::message;
+    const OpenedMessage message = open_message(frame);
+    if (message.packet.opens) return PacketKind::handshake;
+    const bool is_full = message.packet.is_segment && message.data.size() >= kFullSegmentBytes;
+    return message.data.empty() || is_full ? PacketKind::other : PacketKind::message;
+  }
   [[nodiscard]] std::unique_ptr<ValueReader> value_reader(ValueLog& log) const override {
     return value_search() == nullptr ? System::value_reader(log) : value_search()(log);
   }

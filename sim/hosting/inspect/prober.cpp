@@ -93,6 +93,7 @@ void Prober::ask_all(Question question, const CopyReads& reads,
 
 void Prober::ask(Question question, const Operation& read, Duration patience,
                  const Answered& answered) {
+  announce_request();
   const std::uint64_t number = ++last_request_;
   const NodeId node = read.via;
   SystemRequest request;

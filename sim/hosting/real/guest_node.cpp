@@ -18,6 +18,7 @@
 #include "sim/hosting/real/supervisor/buffered_assertions.hpp"
 #include "sim/linux/debug/core_file.hpp"
 #include "sim/linux/debug/packets.hpp"
+#include "sim/linux/debug/resources.hpp"
 #include "sim/linux/debug/stack_trace.hpp"
 #include "sim/linux/file_keeper.hpp"
 #include "sim/linux/filesystem/export.hpp"
@@ -203,6 +204,10 @@ void GuestNode::on_run_end() {
                  *request);
   }
   checks_buffers_ = false;
+}
+
+void GuestNode::count_resources(ResourceCounts& counts) const {
+  real::count_resources(*os_, counts);
 }
 
 void GuestNode::list_files(FileChange::Kind kind) {

@@ -60,6 +60,7 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   bool disarm_crash(std::uint64_t key) final { return os_->disarm_crash(key); }
   void on_run_end() final;
   void list_files(FileChange::Kind kind) final;
+  void count_resources(ResourceCounts& counts) const final;
 
   // ---- LinuxListener ----
   void on_line(std::string_view line) final;

@@ -20,7 +20,7 @@ struct OpenMatch {
   // Decides it by the match that the same place has now, unless that is open too. Returns whether
   // that match has its events already.
   bool decide(const ValueMatch& match, ValueLog& log) {
-    const auto is_of_it = [&](std::size_t each) { return log.events()[each].write == match.write; };
+    const auto is_of_it = [&](std::size_t each) { return log.write_of(each) == match.write; };
     const bool has_events = std::ranges::any_of(events, is_of_it);
     if (match.is_open) return has_events;
     for (const std::size_t each : std::exchange(events, {})) {

@@ -24,6 +24,7 @@ ObserverSet::ObserverSet(const RunView& run, const RunOptions& options, const Ju
   all.add(anomalies);
   all.add(check_counts);
   if (RateWatch::is_needed_by(run.schedule)) all.add(rates.emplace(run, record));
+  if (ResourceWatch::is_needed_by(run.schedule)) resources.emplace(run).add_to(all);
   for (RunObserver* each : run.running->observers()) all.add(*each);
   if (const auto evidence = run.running->repair_evidence())
     all.add(recovery_cost.emplace(run, *evidence));

@@ -9,6 +9,7 @@
 #include "sim/run/observers/outages.hpp"
 #include "sim/run/observers/phase_tracker.hpp"
 #include "sim/run/observers/recorder.hpp"
+#include "sim/run/observers/resource_watch.hpp"
 #include "sim/run/observers/sampler.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/verdict/anomalies.hpp"
@@ -39,6 +40,7 @@ struct ObserverSet {
   std::optional<RecoveryCost> recovery_cost;
   std::optional<Sampler> sampler;
   std::optional<RateWatch> rates;
+  std::optional<ResourceWatch> resources;
 };
 
 }  // namespace rejoin::sim

@@ -15,6 +15,7 @@
 #include "sim/run/runner/attempts.hpp"
 #include "sim/run/runner/control.hpp"
 #include "sim/run/runner/observer_set.hpp"
+#include "sim/run/runner/soak.hpp"
 #include "sim/run/timeline/playback.hpp"
 #include "sim/run/verdict/accounting.hpp"
 #include "sim/run/verdict/check_results.hpp"
@@ -97,6 +98,7 @@ class Runner final : public KernelListener {
     all_.add(*machines_);
     fill_check_context();
     if (ProbeLoad::is_needed_by(schedule)) add_probes();
+    if (observers_.resources) connect_resources();
     if (reader_ != nullptr) add_reader();
     judges_.inform(aftermath_);
     judges_.set_arbiter(std::bind_front(&GuaranteeScope::rule, &guarantees_));
@@ -119,7 +121,7 @@ class Runner final : public KernelListener {
     if (end == End::settled && !timeline_.has_diverged()) end = recover();
     if (options_.probe != nullptr) {
       probe(*options_.probe);
-    } else if (!system_.must_restart() && !options_.probe_witness) {
+    } else if (!system_.must_restart() && !options_.probe_witness && !options_.has_seen_enough) {
       const WriteTally writes = collect(end);
       rule(end, writes);
       decide(end);
@@ -149,6 +151,7 @@ class Runner final : public KernelListener {
   void on_control(std::uint64_t id) override {
     if (id >= Alarms::kFirstControl) return alarms_.on_control(id);
     if (!is_probing_ && !running_->takes_control(id)) timeline_.on_control(id);
+    if (options_.has_seen_enough && options_.has_seen_enough()) loop_.abort();
   }
   void on_repair_sent(Address from, Address to, ByteView frame, const Tag& tag,
                       std::uint64_t bytes) override {
@@ -232,8 +235,17 @@ class Runner final : public KernelListener {
     all_.add(probes_.emplace(view_, loop_, timeline_));
     aftermath_.probes = &probes_->results();
     aftermath_.probe_without_faults = [this](const ProbeWitness& witness) {
-      probe_without_faults(schedule_, options_, witness);
+      running_->run_aside([&] { probe_without_faults(schedule_, options_, witness); });
     };
+  }
+
+  void connect_resources() {
+    aftermath_.resources = &*observers_.resources;
+    observers_.resources->connect(ports_.has_faults, [this](const SoakPlan& plan) {
+      std::vector<Census> out;
+      running_->run_aside([&] { out = run_soak(schedule_, options_, plan); });
+      return out;
+    });
   }
 
   void add_reader() {

@@ -13,6 +13,7 @@
 #include "sim/run/timeline/probe_load.hpp"
 #include "sim/run/timeline/workload.hpp"
 #include "sim/run/validate/contradictions.hpp"
+#include "sim/run/validate/resource_limits.hpp"
 #include "sim/run/validate/step_times.hpp"
 #include "sim/run/validate/value_memory.hpp"
 #include "sim/system/long_run.hpp"
@@ -42,6 +43,7 @@ class Checker {
     for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) check_step(s);
     if (out_.empty()) check_restores();
     if (out_.empty()) check_cost_limits();
+    if (out_.empty()) out_ = resource_limit_problems(schedule_, *system_);
     if (out_.empty() && ProbeLoad::is_needed_by(schedule_)) check_probe();
     if (out_.empty()) out_ = contradictions_in(schedule_);
     return std::move(out_);

@@ -57,6 +57,8 @@ class CopySource {
   // Asks the node of each read, and completes those that are answered with take_answer.
   virtual void fetch(CopyReads reads, Lists lists, const Done& done) = 0;
   void take_answer(const SystemAnswer& answer, bool is_alone, CopyRead& copy) const;
+  // Call for each request, so that observers do not take its traffic for that of an idle cluster.
+  void announce_request() const { run_.observers.notify(&RunObserver::on_inspection); }
   // The nodes that hold data, and have joined the cluster and not left it.
   [[nodiscard]] virtual std::vector<NodeId> members() const;
 

@@ -17,7 +17,7 @@ void HopRecorder::on_start(const RunView& run) {
     reader_->on_certain(event);
     if (options_.listener) options_.listener(event);
   };
-  log_ = ValueLog(on_certain, options_.events_max);
+  log_ = ValueLog(on_certain, options_.events_max, options_.overflow);
   reader_ = run.system->value_reader(log_);
   CHECK_THAT(reader_ != nullptr);
 }

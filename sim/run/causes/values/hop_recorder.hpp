@@ -29,6 +29,7 @@ class HopRecorder final : public RunObserver {
     ValueLog::Listener listener{};
     std::function<bool(const CarriedValue&)> is_wanted{};  // If it is empty, all values are.
     std::size_t events_max = ValueLog::kEventsMax;
+    ValueLog::Overflow overflow = ValueLog::Overflow::stops;
   };
 
   explicit HopRecorder(Options options) : options_(std::move(options)) {}
