@@ -16,7 +16,7 @@ constexpr std::size_t kOpenReadsMax = 4;
 constexpr std::size_t kOpenQueuedReadsMax = 2;
 constexpr std::size_t kKeysPerLine = 2;
 constexpr std::size_t kKeysPerPoll = 1;
-constexpr std::size_t kKeysPerGainOfPeer = 4;
+constexpr std::size_t kKeysPerGain = 3;
 // A node's lines cause one sample in this time on average, and at most so many in a row.
 constexpr Duration kTimePerLine = 10s;
 constexpr int kLinesInBurstMax = 4;
@@ -37,7 +37,7 @@ void GainWatch::poll(std::uint64_t disturbance, MonotonicTime since) {
   if (disturbance != disturbances_ || has_ended_ || elapsed > 2 * notice + schedule.limits.settle)
     return;
   for (const auto& [node, claimant] : claimants_) sample(claimant, gain_watch::kKeysPerPoll);
-  prober_.after(std::max<Duration>(elapsed / 3, gain_watch::kPollIntervalMin),
+  prober_.after(std::max<Duration>(elapsed / 2, gain_watch::kPollIntervalMin),
                 [this, disturbance, since] { poll(disturbance, since); });
 }
 
@@ -125,14 +125,14 @@ void GainWatch::observe(const CopyRead& copy) {
   // The list came after this answer, so only the next one is certainly that of an owner.
   if (copy.owners && is_stale(read) && !claims_.has_stale_answer())
     prober_.after(0ns, [this, claimant, key = read.key] { this->read(claimant, key); });
-  if (before == State::disowned) on_gain(claimant);
+  // Other readers go through all keys anyway.
+  if (before == State::disowned && claimant->open.contains(read.key)) on_gain();
 }
 
-void GainWatch::on_gain(const ClaimantPtr& gainer) {
-  if (prober_.now() < gainer->next_sweep) return;
-  gainer->next_sweep = prober_.now() + 1s;
-  for (const auto& [node, claimant] : claimants_)
-    sample(claimant, claimant == gainer ? gainer->copies.size() : gain_watch::kKeysPerGainOfPeer);
+void GainWatch::on_gain() {
+  if (prober_.now() < next_gain_) return;
+  next_gain_ = prober_.now() + 1s;
+  for (const auto& [node, claimant] : claimants_) sample(claimant, gain_watch::kKeysPerGain);
 }
 
 void GainWatch::sample(const ClaimantPtr& claimant, std::size_t count) {

@@ -5,7 +5,7 @@
 // often would be far too slow. So a node is read at these moments:
 // 1. A value is on its way to it, and no client explains that. The read takes no network hop, so it
 //    comes just before the data, which is the most likely time for a wrong answer.
-// 2. It prints a line, as many systems do when their members change. This and the next rule also
+// 2. It prints a line, as many systems do when their members change. This and the next rules also
 //    work if the traffic is encrypted or compressed, but they read only a few of the keys.
 // 3. At growing intervals after each fault, start and stop, because the data may never be sent.
 // 4. It, or another node, is seen to have gained a key.
@@ -51,14 +51,13 @@ class GainWatch {
     std::deque<Key> queue{};
     std::set<Key> queued{};
     std::set<Key> open{};
-    MonotonicTime next_sweep{};
     MonotonicTime lines_paid_until{};  // This limits the reads of a node that prints a lot.
     bool is_over = false;
   };
   using ClaimantPtr = std::shared_ptr<Claimant>;
 
   void on_message(Address to, ByteView frame);
-  void on_gain(const ClaimantPtr& gainer);
+  void on_gain();
   void poll(std::uint64_t disturbance, MonotonicTime since);
   // Queues so many of the keys that the node does not hold, those with the oldest answers first.
   void sample(const ClaimantPtr& claimant, std::size_t count);
@@ -72,6 +71,7 @@ class GainWatch {
   ValueFinder finder_;
   std::map<Key, MonotonicTime> in_use_until_;  // by clients, whose requests also move values
   std::uint64_t disturbances_ = 0;
+  MonotonicTime next_gain_{};  // Gains before this belong to the same change of members.
   bool has_ended_ = false;
 };
 
