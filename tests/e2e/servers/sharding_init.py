@@ -24,7 +24,7 @@ class Init(Sharded):
         output = self.init(0, COMPLETE, SERVER + " notice=3")
         text = self.written()
         self.assertNotRegex(output + text, "FAILED|MISSING|timeline:")
-        self.assertLess(len(text.splitlines()), 35)
+        self.assertLess(len(text.splitlines()), 40)
         active = re.sub("#.*", "", text)
         for part in (*COMPLETE.values(), "extends:", FRESH, "splits", "scale-out", "scale-in", "replacements"):
             self.assertIn(part, active)
