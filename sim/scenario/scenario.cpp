@@ -1,11 +1,14 @@
 #include "sim/scenario/scenario.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include "model/listing.hpp"
+#include "sim/scenario/draw/around.hpp"
+#include "sim/scenario/draw/deal.hpp"
 #include "sim/scenario/draw/draw.hpp"
 #include "sim/scenario/draw/features/feature_space.hpp"
 #include "sim/scenario/draw/machines.hpp"
@@ -20,6 +23,7 @@
 #include "sim/scenario/parse/tree.hpp"
 #include "sim/scenario/parse/yaml.hpp"
 #include "sim/scenario/parsed_file.hpp"
+#include "sim/scenario/read/checkup/story.hpp"
 #include "sim/scenario/read/cluster/system_file.hpp"
 #include "sim/scenario/read/print.hpp"
 #include "sim/scenario/read/question/candidates.hpp"
@@ -28,6 +32,12 @@
 #include "sim/scenario/read/write.hpp"
 
 namespace rejoin::sim {
+
+// The parts of a file from which a seed draws its steps.
+struct SeedSources {
+  std::optional<Nemesis> nemesis;
+  std::optional<Story> story;  // of an incident of the checkup
+};
 
 struct Scenario::Impl {
   std::string file;
@@ -47,8 +57,12 @@ struct Scenario::Impl {
   bool has_system_file = false;
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
   std::optional<Schedule> undrawn;
-  std::optional<Nemesis> nemesis;
+  SeedSources reading;
   std::unique_ptr<const FeatureSpace> features;
+  std::optional<Story> story;  // It has an omission if any alternative of the picks has.
+  std::vector<CheckupIncident> checkup;
+  std::vector<Scenario> stories;  // the incidents that the seeds vary, in their order
+  bool has_own_seeds = true;      // It has a timeline or rounds besides those.
 };
 
 namespace {
@@ -67,21 +81,41 @@ std::string opening_comment(const Source& source) {
   return out;
 }
 
+bool asks_around(const Tree& file) {
+  return file.find("around") != nullptr && file.find("around")->text == "true";
+}
+
+// `file` is that of `in`, which a story rewrites.
+SeedSources read_picked(Tree& file, ReadContext& in) {
+  SeedSources out;
+  if (file.find("checkup") != nullptr) out.story = fit_story(file, in.vocabulary, in.problems);
+  out.nemesis = read_schedule(in);
+  if (out.story) complete_story(in.schedule);
+  return out;
+}
+
 Schedule draw_schedule(const Scenario::Impl& impl, const Variation& variation,
                        std::vector<StrikeWindow>* windows, DrawnFeatures& drawn,
                        Problems& problems) {
-  const auto complete = [&](const Tree& file, Schedule undrawn,
-                            const std::optional<Nemesis>& nemesis) {
+  const auto complete = [&](const Tree& file, Schedule undrawn, const SeedSources& reading) {
     ReadContext in{file, impl.vocabulary, problems, std::move(undrawn)};
-    if (nemesis) add_drawn_steps(in, *nemesis, variation, windows);
+    if (reading.story || asks_around(file)) {
+      draw_around(in,
+                  {.nemesis = reading.nemesis ? &*reading.nemesis : nullptr,
+                   .exercised = reading.story.value_or(Story{}).faults,
+                   .is_as_written = variation.strikes == 1 || variation.strikes == impl.seed},
+                  variation);
+    } else if (reading.nemesis) {
+      add_drawn_steps(in, *reading.nemesis, variation, windows);
+    }
     return std::move(in.schedule);
   };
-  if (impl.undrawn && !impl.features) return complete(impl.tree, *impl.undrawn, impl.nemesis);
+  if (impl.undrawn && !impl.features) return complete(impl.tree, *impl.undrawn, impl.reading);
   Tree tree = impl.features ? impl.features->draw(variation.picks, drawn) : impl.tree;
   resolve_picks(tree, variation.picks, problems);
   ReadContext in{tree, impl.vocabulary, problems};
-  const std::optional<Nemesis> nemesis = read_schedule(in);
-  return complete(tree, std::move(in.schedule), nemesis);
+  const SeedSources reading = read_picked(tree, in);
+  return complete(tree, std::move(in.schedule), reading);
 }
 
 // Every alternative of every pick, so that no seed finds an error that another did not.
@@ -92,13 +126,16 @@ void check_all(Scenario::Impl& impl, Problems& problems) {
     Tree tree = impl.tree;
     resolve_picks_of_round(tree, round, problems);
     ReadContext in{tree, impl.vocabulary, problems};
-    std::optional<Nemesis> nemesis = read_schedule(in);
-    if (nemesis) check_drawn_steps(in, *nemesis);
+    SeedSources reading = read_picked(tree, in);
+    if (reading.nemesis) check_drawn_steps(in, *reading.nemesis);
+    if (!impl.story || !impl.story->omission) impl.story = reading.story;
+    impl.has_own_seeds = !in.schedule.timeline.empty() ||
+                         (reading.nemesis && reading.nemesis->rounds != 0 && !asks_around(tree));
     // From the file as it is written, so that picks in them are rejected.
     if (problems.empty()) impl.measurements = read_measurements(in, impl.tree);
     if (rounds == 1) {
       impl.undrawn = std::move(in.schedule);
-      impl.nemesis = std::move(nemesis);
+      impl.reading = std::move(reading);
     }
     notes.merge(in.notes);
     for (const DeclaredDiagnosis& each : in.warnings) {
@@ -142,6 +179,14 @@ const Measurements& Scenario::measurements() const {
   return impl_->measurements;
 }
 
+const std::vector<CheckupIncident>& Scenario::checkup() const {
+  return impl_->checkup;
+}
+
+bool Scenario::varies_timeline() const {
+  return impl_->story || !impl_->stories.empty() || asks_around(impl_->tree);
+}
+
 bool Scenario::is_as_described() const {
   return impl_->about.empty();
 }
@@ -175,9 +220,18 @@ tl::expected<Schedule, Diagnostics> Scenario::materialise(std::uint64_t seed) co
   return vary(Variation::of_seed(seed));
 }
 
-tl::expected<Schedule, Diagnostics> Scenario::vary(const Variation& variation,
+// NOLINTNEXTLINE(misc-no-recursion): an incident has no incidents.
+tl::expected<Schedule, Diagnostics> Scenario::vary(const Variation& given,
                                                    std::vector<StrikeWindow>* windows,
                                                    DrawnFeatures* drawn) const {
+  const std::vector<Scenario>& stories = impl_->stories;
+  const auto [story, variation] = deal_seed(
+      given,
+      {.stories = stories.size(), .has_own = impl_->has_own_seeds, .file_seed = impl_->seed});
+  for (std::size_t n = 0; n < stories.size(); ++n) {
+    if (given.incident.empty() ? story == n : given.incident == stories[n].impl_->incident)
+      return stories[n].vary(given, windows, drawn);
+  }
   Problems problems;
   DrawnFeatures unwanted;
   Schedule schedule =
@@ -337,9 +391,11 @@ tl::expected<ParsedFile, Diagnostics> parse_text(const std::string& file, const 
                     vocabulary);
 }
 
-tl::expected<Scenario, Diagnostics> read_with(const ParsedFile& parsed,
-                                              const Vocabulary& vocabulary,
-                                              const std::vector<Override>& given) {
+using ImplOrErrors = tl::expected<std::shared_ptr<Scenario::Impl>, Diagnostics>;
+
+// NOLINTNEXTLINE(misc-no-recursion): the keyed form is tried once.
+ImplOrErrors read_impl(const ParsedFile& parsed, const Vocabulary& vocabulary,
+                       const std::vector<Override>& given) {
   const ParsedFile::Parts& parts = parsed.parts();
   Problems problems;
   std::vector<std::string> notes = parts.notes;
@@ -370,7 +426,7 @@ tl::expected<Scenario, Diagnostics> read_with(const ParsedFile& parsed,
   if (!system_files.empty()) await_notice_instead_of_removal(tree, problems);
   if (!parts.is_keyed && gives_keys_to_model(tree)) {
     if (const auto other = parse_text(parts.file, parts.text, vocabulary, true)) {
-      if (auto keyed = read_with(*other, vocabulary, given)) return keyed;
+      if (auto keyed = read_impl(*other, vocabulary, given)) return keyed;
     }
   }
   notes.insert(notes.end(), caveats.begin(), caveats.end());
@@ -384,7 +440,7 @@ tl::expected<Scenario, Diagnostics> read_with(const ParsedFile& parsed,
   impl->files = parts.files;
   impl->has_system_file = !system_files.empty();
   impl->files.insert(impl->files.end(), system_files.begin(), system_files.end());
-  if (retold) impl->about = described_by(overrides);
+  if (retold && tree.find("checkup") == nullptr) impl->about = described_by(overrides);
   impl->tree = std::move(tree);
 
   impl->notes = std::move(notes);
@@ -403,7 +459,68 @@ tl::expected<Scenario, Diagnostics> read_with(const ParsedFile& parsed,
   };
   impl->seed = number("seed");
   impl->trials = static_cast<std::uint32_t>(number("trials"));
-  return Scenario(std::move(impl));
+  return impl;
+}
+
+// Returns the errors of the first incident that has any.
+Diagnostics read_checkup(Scenario::Impl& impl, const ParsedFile& parsed,
+                         std::vector<Override> overrides) {
+  const Tree* const incidents = impl.tree.find("incidents");
+  if (incidents == nullptr) return {};
+  // The incidents have their own steps and outcomes.
+  std::erase_if(overrides, [](const Override& each) {
+    return std::ranges::any_of(
+        std::array{"timeline", "about", "expect.violates", "expect.metrics", "measure"},
+        [&each](const char* path) { return is_within_path(each.path, path); });
+  });
+  overrides.push_back({kIncidentPath, ""});
+  std::ptrdiff_t later = 0;
+  for (const Entry& each : incidents->entries) {
+    if (!is_of_checkup(each)) continue;
+    overrides.back().value = each.key;
+    const ImplOrErrors read = read_impl(parsed, impl.vocabulary, overrides);
+    if (!read) return read.error();
+    const Story story = (*read)->story.value_or(Story{});
+    // The seeds begin with the incidents that the checkup has left to them.
+    if (!story.omission)
+      impl.stories.emplace(story.is_later ? impl.stories.begin() + later++ : impl.stories.end(),
+                           *read);
+    if (story.is_later) continue;
+    const Tree* const about = each.value.find("about");
+    impl.checkup.push_back({each.key, about != nullptr ? about->text : each.key, story.omission,
+                            Variation::of_seed(impl.seed)});
+    impl.checkup.back().variation.incident = each.key;
+  }
+  return {};
+}
+
+tl::expected<Scenario, Diagnostics> read_with(const ParsedFile& parsed,
+                                              const Vocabulary& vocabulary,
+                                              const std::vector<Override>& overrides) {
+  ImplOrErrors read = read_impl(parsed, vocabulary, overrides);
+  if (!read) return tl::unexpected(read.error());
+  Scenario::Impl& impl = **read;
+  if (Diagnostics wrong = read_checkup(impl, parsed, overrides); !wrong.empty())
+    return tl::unexpected(std::move(wrong));
+  Problems problems;
+  if (const std::optional<Omission> omission = impl.story.value_or(Story{}).omission) {
+    problems.add(mark_of(impl.tree, "nemesis", impl.tree.mark),
+                 "the incident `" + (impl.incident.empty() ? impl.name : impl.incident) +
+                     "` cannot run, because " + omission->why,
+                 omission->remedy);
+  } else if (asks_around(impl.tree) && !impl.has_own_seeds && impl.stories.empty() &&
+             impl.question.incidents.empty()) {
+    problems.add(
+        impl.tree.find("around")->mark, "there is no timeline to search around",
+        "name a file with a `timeline`, such as a saved failure, or add `incidents: standard`");
+  }
+  if (!problems.empty()) return tl::unexpected(problems.take());
+  // The user has asked for seeds near this timeline, and not near those of the checkup.
+  if (asks_around(impl.tree) && impl.has_own_seeds) {
+    impl.stories.clear();
+    impl.checkup.clear();
+  }
+  return Scenario(*std::move(read));
 }
 
 }  // namespace

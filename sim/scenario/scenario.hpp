@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -25,6 +26,14 @@ namespace rejoin::sim {
 
 class FeatureSpace;  // sim/scenario/draw/features/feature_space.hpp
 struct Tree;         // sim/scenario/parse/tree.hpp
+
+// An incident that a search runs once, as it is written, before its seeds.
+struct CheckupIncident {
+  std::string name;
+  std::string story;                 // a clause, such as "a node returns after missing writes"
+  std::optional<Omission> omission;  // It is not run, because the file does not allow it.
+  Variation variation;               // for Scenario::vary
+};
 
 // A scenario that has been read and merged, but whose picks are open.
 class Scenario {
@@ -60,6 +69,10 @@ class Scenario {
   [[nodiscard]] const ComparisonQuestion& question() const;
 
   [[nodiscard]] const Measurements& measurements() const;
+  // In the order of the file. It is empty if the file has no checkup, or has chosen one incident.
+  [[nodiscard]] const std::vector<CheckupIncident>& checkup() const;
+  // Whether its seeds vary the timeline, and so need no fault of the nemesis.
+  [[nodiscard]] bool varies_timeline() const;
 
   // Resolves the picks by (seed, path) and checks every value.
   [[nodiscard]] tl::expected<Schedule, Diagnostics> materialise(std::uint64_t seed) const;

@@ -52,7 +52,8 @@ struct Variation {
   std::uint64_t bias = 0;
   std::vector<Redraw> redraws{};
   std::vector<StrikeAim> aims{};
-  REJOIN_FIELDS(picks, strikes, weather, swarms, bias, redraws, aims)
+  std::string incident{};  // of the checkup; empty: the seed decides what is run
+  REJOIN_FIELDS(picks, strikes, weather, swarms, bias, redraws, aims, incident)
 
   // What draws the seed's own schedule.
   [[nodiscard]] static Variation of_seed(std::uint64_t seed) {

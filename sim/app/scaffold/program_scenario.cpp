@@ -64,20 +64,32 @@ class Author {
     }
     write_cluster(program_folder);
     write_nemesis();
+    if (file_.find("incidents") == nullptr) {
+      out_.text +=
+          "# `rejoin fuzz` begins with a checkup of short incidents, as far as `tolerates` "
+          "allows.\n"
+          "incidents: standard\n";
+    }
     if (4 * look_.start_time > 70s)
       by_default(by_default(file_, "limits", sim::make_map({})), "settle",
                  sim::make_scalar(to_text(4 * look_.start_time)));
-    const bool has_own_checks = file_.find("check") != nullptr;
+    const bool bounds_resources = file_.find("check") == nullptr && look_.nodes > 1;
     by_default(file_, "check", list_of(checks()));
-    // A seed that ends with other members has no later probe to compare.
-    if (!has_own_checks) {
+    // Many seeds have too few restarts, and no idle time.
+    if (bounds_resources) {
       by_default(by_default(file_, "expect", sim::make_map({})), "vacuous",
-                 list_of({"returns-to-normal"}));
+                 list_of({"resources-are-bounded"}));
     }
     for (const char* const key : {"format", "cluster", "nemesis"}) file_.erase(key);
     if (!look_.uncomparable.empty())
       out_.text += "# replicas-converge cannot be checked: " + printable(look_.uncomparable) + '\n';
-    for (const sim::Entry& each : file_.entries) line(0, each.key, each.value);
+    for (const sim::Entry& each : file_.entries) {
+      if (each.key == "check" && bounds_resources) {
+        write_checks_with_limits();
+      } else {
+        line(0, each.key, each.value);
+      }
+    }
     return out_;
   }
 
@@ -248,6 +260,14 @@ class Author {
       if (look_.failures.contains(key))
         out_.text += comment + "FAILED: " + printable(look_.failures.at(key)) + '\n';
       if (has(key)) block(depth, key, tree_of_setting(look_.keys.at(key)));
+      if (key == "repaired" && has(key) && copies() != 0 &&
+          trials_.given("repaired-covers").empty()) {
+        out_.text += fmt::format(
+            "{0}A node that has caught up must not serve a key that it gains before it has the "
+            "data.\n{0}Remove this if a new owner may answer from an empty or old copy.\n",
+            comment);
+        block(depth, "repaired-covers", sim::make_scalar("gained-keys"));
+      }
     }
     for (const MissingKey& each : out_.missing) {
       out_.text += fmt::format("{3}MISSING: without `{0}`, {1}.\n{3}{0}: {2}\n", each.key,
@@ -283,8 +303,15 @@ class Author {
         out_.untolerated.emplace_back(each.name);
     }
     out_.text += "nemesis:\n  # Remove the faults that your system does not claim to survive.\n";
-    if (!out_.untolerated.empty())
-      out_.text += "  # There are also: " + join(out_.untolerated) + ".\n";
+    std::vector<std::string> others = out_.untolerated;
+    const bool offers_filesystems = std::erase(others, sim::kAnyFilesystem) != 0;
+    if (!others.empty()) out_.text += "  # There are also: " + join(others) + ".\n";
+    if (offers_filesystems) {
+      out_.text +=
+          "  # Add any-filesystem if a power loss must also be safe on file systems that keep "
+          "less\n"
+          "  # unsynced data than ext4 does, such as XFS and btrfs.\n";
+    }
     std::string names = yaml_of(classes);
     if (const std::size_t space = names.find(' ', 64); space != std::string::npos)
       names.replace(space, 1, "\n    ");
@@ -306,8 +333,16 @@ class Author {
       out.emplace_back("replicas-converge");
     if (!trials_.cluster().system.sharding.repaired.empty())
       out.emplace_back("no-stale-read-after-repair");
-    out.emplace_back("returns-to-normal");
     return out;
+  }
+
+  void write_checks_with_limits() {
+    out_.text += fmt::format(
+        "# The last check finds leaks, retry storms, and values that an idle cluster resends.\n"
+        "# To allow a periodic full sync, set `resends-per-minute` to twice its passes a minute.\n"
+        "check: [{},\n"
+        "  resources-are-bounded: {{ traffic-factor: 10, resends-per-minute: 20 }}]\n",
+        join(checks()));
   }
 
   const TrialRuns& trials_;

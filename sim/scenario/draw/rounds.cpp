@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <set>
 
 #include "model/roles.hpp"
 #include "sim/scenario/draw/round_load.hpp"
-#include "sim/scenario/read/nemesis/hosts.hpp"
-#include "sim/scenario/read/nemesis/lengths.hpp"
+#include "sim/scenario/draw/striker.hpp"
 
 namespace rejoin::sim {
 
@@ -27,25 +25,16 @@ constexpr std::array<Card, 11> kDeck = {
     kStops, Card{"split"},    Card{"scale-out"}, Card{}, Card{"split"}, Card{"replacement"},
     kStops, Card{"scale-in"}, Card{"split"},     kCuts,  Card{}};
 
-using Nodes = std::set<NodeId>;
-
-bool changes_members(const NemesisFault& fault) {
-  return fault.is_guarded || fault.plugin->traits.adds_member ||
-         fault.plugin->traits.removes_member;
-}
+using Nodes = Striker::Nodes;
 
 class RoundDrawer {
  public:
   RoundDrawer(const Nemesis& nemesis, const Vocabulary& vocabulary, const Schedule& schedule,
               const Variation& variation)
       : nemesis_(nemesis),
-        vocabulary_(vocabulary),
         schedule_(schedule),
         variation_(variation),
-        dice_(variation) {
-    for (const NodeId node : lasting_nodes(schedule.cluster))
-      (is_initial_member(schedule.cluster, node) ? members_ : spares_).insert(node);
-  }
+        striker_(nemesis, vocabulary, schedule, variation, steps_) {}
 
   std::optional<NemesisDraw> run() {
     std::vector<Card> deck(kDeck.begin(), kDeck.end());
@@ -63,19 +52,11 @@ class RoundDrawer {
       const std::uint64_t pass = deal / deck.size();
       play(deck[static_cast<std::size_t>((deal + pass * pass) % deck.size())]);
     }
-    if (has_too_many_ || steps_.size() > kDrawnMax) return std::nullopt;
+    if (striker_.has_too_many()) return std::nullopt;
     std::ranges::stable_sort(steps_, {}, &DrawnStep::at);
-    NemesisDraw out{.requests = nemesis_.requests};
+    NemesisDraw out{.requests = requests_of_seed(nemesis_, striker_.labels(),
+                                                 "try more seeds, or raise `nemesis.rounds`")};
     for (DrawnStep& each : steps_) out.steps.push_back(std::move(each.step));
-    for (const NemesisFault& fault : nemesis_.faults) {
-      out.requests.push_back(
-          {RequestKind::fault, fault.name, fault.plugin->name, labels_[fault.name]});
-      out.requests.back().is_named = fault.is_named;
-      if (!labels_[fault.name].empty()) continue;
-      out.requests.back().omission = {Omission::Cause::swarm, "not-in-swarm",
-                                      "each seed has only some of the faults",
-                                      "try more seeds, or raise `nemesis.rounds`"};
-    }
     return out;
   }
 
@@ -83,10 +64,8 @@ class RoundDrawer {
   // ---- Rounds ----
 
   void play(const Card& card) {
-    dice_.turn_to(end_, nullptr);
+    striker_.begin_round(round_, end_);
     load_.begin_round(round_);
-    strikes_ = 0;
-    may_aim_ = true;
     // An aimed crash may come a second early.
     const MonotonicTime start = end_ + 1100ms;
     const NemesisFault* const main = card == Card{} ? instead_of_storm() : one_of(card);
@@ -98,9 +77,10 @@ class RoundDrawer {
       outage(*main, start);
     }
     // The last restart shows whether the earlier recoveries have left sound files.
-    if (round_ == nemesis_.rounds && !has_restart_) strike_briefly(one_of(kRestarts), end_);
+    if (round_ == nemesis_.rounds && !striker_.has_restart_in_round())
+      striker_.strike_briefly(one_of(kRestarts), end_);
     end_ = std::ranges::max_element(steps_, {}, &DrawnStep::at)->at + 1ms;
-    end_ = std::chrono::ceil<std::chrono::milliseconds>(std::max(end_, last_fault_end_));
+    end_ = std::chrono::ceil<std::chrono::milliseconds>(std::max(end_, striker_.last_fault_end()));
     load_.end_round(end_);
   }
 
@@ -115,7 +95,7 @@ class RoundDrawer {
             ? 4s
             : 0s;
     const MonotonicTime end = start + length + tail;
-    const Nodes victims = strike(fault, start, length + tail);
+    const Nodes victims = striker_.strike(fault, start, length + tail);
     const Nodes others = members_except(victims);
     // Before the others can notice the outage, and when they probably have.
     const MonotonicTime early = start + between({1ms, std::min<Duration>(length / 4, 500ms)});
@@ -132,8 +112,8 @@ class RoundDrawer {
     end_ = end;
     if (is_alone) return;
     if (tail != 0s) {
-      may_aim_ = false;  // An aimed crash would come before most of those writes.
-      return strike_briefly(one_of(kRestartsInSplit), after_late);
+      striker_.stop_aiming();  // An aimed crash would come before most of those writes.
+      return striker_.strike_briefly(one_of(kRestartsInSplit), after_late);
     }
     add_other_faults(
         {start, after_late, after_late, end - 100ms, end, end + between({0ns, notice()})});
@@ -152,7 +132,7 @@ class RoundDrawer {
     NodeId via;
     if (other != nullptr) {
       const Duration length = outage_length(*other);
-      const Nodes victims = strike(*other, start, length);
+      const Nodes victims = striker_.strike(*other, start, length);
       if (fault.plugin->traits.starts && victims.size() == 1) target = victims;
       // The change begins before the outage is noticed, or just before it ends.
       const Duration until =
@@ -165,7 +145,7 @@ class RoundDrawer {
         target = {via};
       load_.burst(std::max<MonotonicTime>(start, end_ - 1s), via);
     }
-    strike(fault, end_, {}, target);
+    striker_.strike(fault, end_, {}, target);
     load_.trickle(end_, via);
     if (other == nullptr) add_other_faults({end_, end_ + between({0ns, 2s})});
   }
@@ -182,8 +162,8 @@ class RoundDrawer {
     part.until = end_ = part.from + kLength;
     load_.steady(part.from, kLength);
     if (below(3) == 0) load_.bulk(start, {});
-    draw_part(part);
-    strike_briefly(one_of(kClusterRestarts), end_ + 1ms);
+    striker_.draw_part(part);
+    striker_.strike_briefly(one_of(kClusterRestarts), end_ + 1ms);
   }
 
   void add_other_faults(const std::vector<MonotonicTime>& moments) {
@@ -194,19 +174,14 @@ class RoundDrawer {
           below(2) == 0 ? one_of(kRestarts)
                         : one_of({nemesis_.faults[below(nemesis_.faults.size())].name});
       const MonotonicTime moment = moments[below(moments.size())];
-      strike_briefly(fault, moment + between({1ms, kDelays[below(kDelays.size())]}));
+      striker_.strike_briefly(fault, moment + between({1ms, kDelays[below(kDelays.size())]}));
     }
   }
 
   // ---- Draws ----
 
-  std::size_t below(std::size_t bound) {
-    return static_cast<std::size_t>(rejoin::below(draw(dice_.key("rounds", ++draws_)), bound));
-  }
-  Duration between(DurationRange range) {
-    return std::chrono::floor<std::chrono::milliseconds>(
-        uniform(draw(dice_.key("rounds", ++draws_)), range));
-  }
+  std::size_t below(std::size_t bound) { return striker_.below(bound); }
+  Duration between(DurationRange range) { return striker_.between(range); }
   [[nodiscard]] Duration notice() const {
     return schedule_.cluster.system.sharding.notices_after.value_or(2s);
   }
@@ -243,8 +218,9 @@ class RoundDrawer {
       const NemesisFault* const fault = find_named(nemesis_.faults, name);
       if (fault == nullptr) continue;
       const FaultTraits& traits = fault->plugin->traits;
-      if (traits.adds_member && spares_.empty()) continue;
-      if (traits.removes_member && members_.size() <= std::max(schedule_.cluster.copies, 2U))
+      if (traits.adds_member && striker_.spares().empty()) continue;
+      if (traits.removes_member &&
+          striker_.members().size() <= std::max(schedule_.cluster.copies, 2U))
         continue;
       all.push_back(fault);
     }
@@ -264,7 +240,7 @@ class RoundDrawer {
   }
 
   [[nodiscard]] Nodes members_except(const Nodes& nodes) const {
-    Nodes out = members_;
+    Nodes out = striker_.members();
     for (const NodeId node : nodes) out.erase(node);
     return out;
   }
@@ -272,122 +248,21 @@ class RoundDrawer {
   // None leaves the choice to the client.
   NodeId server_among(const Nodes& nodes) {
     std::vector<NodeId> all = nodes_that(schedule_.cluster, &Role::serves);
-    std::erase_if(all,
-                  [&](NodeId node) { return !nodes.contains(node) || !members_.contains(node); });
+    std::erase_if(all, [&](NodeId node) {
+      return !nodes.contains(node) || !striker_.members().contains(node);
+    });
     return all.empty() ? NodeId() : all[below(all.size())];
   }
 
-  // ---- Faults ----
-
-  void strike_briefly(const NemesisFault* fault, MonotonicTime at) {
-    if (fault == nullptr) return;
-    DurationRange range = fault->lasts.value_or(DurationRange{});
-    if (!fault->has_own_length)
-      range.max = std::clamp<Duration>(below(2) == 0 ? 1s : 5s, range.min, range.max);
-    // A restart would end a long outage early.
-    if (affects_processes(*fault)) at = std::max(at, long_outage_end_);
-    strike(*fault, at, std::max(between(range), kShortestStrike));
-  }
-
-  // Names the hosts, and draws again while they include a node that is not there to be hit.
-  Tree draw_victims(const Alternatives& choices, const Nodes& allowed, const Nodes& wanted) {
-    constexpr int kTriesMax = 64;
-    const std::vector<NodeId> all = lasting_nodes(schedule_.cluster);
-    Tree out;
-    for (int n = 0; n < kTriesMax; ++n) {
-      const Tree choice = choices.at(below(static_cast<std::size_t>(choices.count)));
-      out = name_hosts(choice, all, schedule_, dice_.key("rounds", ++draws_));
-      const Nodes hit = nodes_hit(out, schedule_).nodes;
-      // An eventually consistent store may have no leader to hit.
-      if (hit.empty() && nemesis_.reads.ppm == 0) continue;
-      if (std::ranges::includes(allowed, hit) && std::ranges::includes(hit, wanted)) break;
-    }
-    return out;
-  }
-
-  // Returns the nodes that it hits, as far as they are known before the run.
-  Nodes strike(NemesisFault fault, MonotonicTime at, Duration length, const Nodes& wanted = {}) {
-    // The window has room for one injection, and for the steps that come with it.
-    constexpr Duration kMargin = 3s;
-    const FaultTraits& traits = fault.plugin->traits;
-    const std::string param(fault.plugin->nemesis.out.empty() ? "target"
-                                                              : fault.plugin->nemesis.out);
-    for (NemesisFault::Value& value : fault.values) {
-      if (value.param != param || fault.is_of_minority) continue;
-      const Tree victims =
-          draw_victims(value.draw, traits.adds_member ? spares_ : members_, wanted);
-      value.draw = {1, true, [victims](std::uint64_t /*index*/) { return Tree(victims); }};
-    }
-    if (!fault.lasts) length = {};
-    if (fault.lasts) fault.lasts = {length, length};
-    fault.every = {kMargin, kMargin};
-    Nemesis part = nemesis_;
-    part.faults = {fault};
-    part.from = at - kMargin;
-    part.until = at + length + kMargin;
-    part.aims_at_end = false;
-    if (!may_aim_) part.aim = {};
-    const std::size_t first = steps_.size();
-    draw_part(part);
-    last_fault_end_ = std::max(last_fault_end_, at + length);
-    // An aimed crash may come a second early.
-    if (is_long_host_outage(fault)) long_outage_end_ = at + length + 1100ms;
-    Nodes out;
-    for (std::size_t n = first; n < steps_.size(); ++n) {
-      const Tree* const params = steps_[n].step.find(fault.plugin->name);
-      if (params != nullptr && params->find(param) != nullptr)
-        out = nodes_hit(*params->find(param), schedule_).nodes;
-    }
-    for (const NodeId node : out) {
-      if (traits.adds_member && spares_.erase(node) != 0) members_.insert(node);
-      if (traits.removes_member) members_.erase(node);
-    }
-    has_restart_ = has_restart_ || (traits.ended_by_start && round_ == nemesis_.rounds);
-    return out;
-  }
-
-  // Names are part of labels and of the keys of draws, so each part gives its faults new ones.
-  void draw_part(Nemesis part) {
-    const std::string suffix = '-' + std::to_string(round_) + static_cast<char>('a' + strikes_++);
-    for (NemesisFault& each : part.faults) each.name += suffix;
-    part.requests.clear();
-    std::optional<NemesisDraw> drawn =
-        draw_steps(part, vocabulary_, schedule_, variation_, nullptr);
-    has_too_many_ = has_too_many_ || !drawn;
-    if (!drawn) return;
-    MonotonicTime at{};
-    for (Tree& step : drawn->steps) {
-      if (const Tree* const time = step.find("at"))
-        at = MonotonicTime(parse_duration(time->text).value_or(0ns));
-      steps_.push_back({.at = at, .label = {}, .step = std::move(step)});
-    }
-    for (const TestRequest& each : drawn->requests) {
-      std::vector<std::string>& labels =
-          labels_[each.name.substr(0, each.name.size() - suffix.size())];
-      labels.insert(labels.end(), each.parts.begin(), each.parts.end());
-    }
-  }
-
   const Nemesis& nemesis_;
-  const Vocabulary& vocabulary_;
   const Schedule& schedule_;
   const Variation& variation_;
-  NemesisDice dice_;
   std::vector<DrawnStep> steps_;
-  RoundLoad load_{nemesis_, schedule_, dice_, steps_};
-  std::map<std::string, std::vector<std::string>> labels_;  // by fault
-  Nodes members_;                                           // if every change takes place
-  Nodes spares_;
+  Striker striker_;
+  RoundLoad load_{nemesis_, schedule_, striker_.dice(), steps_};
   MonotonicTime end_{};  // of the last round, or of the main fault of this one
-  MonotonicTime last_fault_end_{};
-  MonotonicTime long_outage_end_{};
   std::uint32_t round_ = 0;
-  int strikes_ = 0;  // in this round
   std::uint64_t outages_ = 0;
-  std::uint64_t draws_ = 0;
-  bool has_restart_ = false;  // in the last round
-  bool may_aim_ = true;       // in the rest of this round
-  bool has_too_many_ = false;
 };
 
 }  // namespace

@@ -4,8 +4,7 @@
 // Invariants:
 // 1. The main faults are dealt like cards, so that a few consecutive seeds have all of them.
 // 2. Outages are shorter than `notices-after`, a little longer, or long enough for other timeouts.
-// 3. Every fault is drawn by draw_steps, and so stays within its class of `tolerates`.
-// 4. Every step has an `at`, or waits for an event right after one that has.
+// 3. Every step has an `at`, or waits for an event right after one that has.
 #pragma once
 
 #include "sim/scenario/draw/draw.hpp"

@@ -1,11 +1,16 @@
 #include "sim/scenario/merge/incidents.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
+#include "sim/scenario/parse/builtin.hpp"
+#include "sim/scenario/parse/path.hpp"
 #include "sim/scenario/parse/text.hpp"
+#include "sim/scenario/parse/yaml.hpp"
 
 namespace rejoin::sim {
 
@@ -43,15 +48,87 @@ std::vector<std::string> incident_names(const Tree* incidents, Problems& problem
     check_incident(each, problems);
     names.push_back(each.key);
   }
+  const auto& all = incidents->entries;
+  const auto other = std::ranges::find_if_not(all, is_of_checkup);
+  if (other != all.end() && other->value.is_map() && std::ranges::any_of(all, is_of_checkup)) {
+    problems.add(other->mark,
+                 "the incident `" + other->key + "` is not part of the checkup, but others are",
+                 "add `checkup: true` to it, or move it to a file without a checkup");
+  }
   if (names.empty()) {
     problems.add(incidents->mark,
                  "`incidents` takes a map with at least one name, not " + found(*incidents),
-                 "as in `incidents: { wipe: { timeline: [...] } }`");
+                 "as in `incidents: { wipe: { timeline: [...] } }`, or `incidents: standard`");
   }
   return names;
 }
 
+// The files are numbered to give them an order.
+const std::vector<Entry>& standard_incidents() {
+  static const std::vector<Entry> all = [] {
+    std::vector<Entry> out;
+    for (const BuiltinFile& file : builtin_files()) {
+      if (!file.name.starts_with("servers/incidents/")) continue;
+      Problems none;
+      Tree tree = parse_yaml(full_name(file), std::string(file.text), none).value_or(Tree());
+      tree.erase("format");
+      const std::string stem = path_stem(std::string(file.name));
+      out.push_back({stem.substr(stem.find('-') + 1), tree.mark, tree});
+    }
+    return out;
+  }();
+  return all;
+}
+
+// The one node through which all the operations of the timeline go, such as a primary. Otherwise
+// it returns nothing.
+std::optional<Tree> only_via(const Tree& timeline) {
+  std::optional<Tree> out;
+  for (const Tree& step : timeline.items) {
+    for (const Entry& each : step.entries) {
+      if (!same_name(each.key, "workload") && find_named(kOperationKeys, each.key) == nullptr)
+        continue;
+      const Tree* const via = each.value.find("via");
+      if (each.value.find("direct") != nullptr) continue;
+      if (via == nullptr || !via->is_scalar() || (out && out->text != via->text))
+        return std::nullopt;
+      out = *via;
+    }
+  }
+  return out;
+}
+
+// The story of a checkup takes the place of the file's timeline, and of its expected outcome.
+void make_way_for_story(Tree& file, Tree& checkup) {
+  if (checkup.text == "true") checkup = make_map({}, checkup.mark);
+  const Tree* const timeline = file.find("timeline");
+  const std::optional<Tree> via = timeline == nullptr ? std::nullopt : only_via(*timeline);
+  if (via && checkup.is_map() && checkup.find("via") == nullptr) checkup.set("via", *via);
+  for (const char* const key : {"timeline", "about", "measure", "published"}) file.erase(key);
+  if (Tree* const expect = file.find("expect")) {
+    expect->erase("violates");
+    expect->erase("metrics");
+  }
+}
+
 }  // namespace
+
+bool is_of_checkup(const Entry& incident) {
+  return incident.value.find("checkup") != nullptr;
+}
+
+void write_out_standard_incidents(Tree& file, const Vocabulary& vocabulary, Problems& problems) {
+  Tree* const incidents = file.find("incidents");
+  if (incidents == nullptr) return;
+  const Tree* const flag = incidents->find("standard");
+  if (incidents->text != "standard" && (flag == nullptr || flag->text != "true")) return;
+  Tree own = make_map(incidents->entries, incidents->mark);
+  own.erase("standard");
+  const Mark mark = incidents->mark;
+  const Tree merged = merge(make_map("incidents", mark, make_map(standard_incidents(), mark)),
+                            make_map("incidents", mark, std::move(own)), vocabulary, problems);
+  *incidents = *merged.find("incidents");
+}
 
 std::vector<Override> apply_incident(Tree& file, const std::vector<Override>& overrides,
                                      const Vocabulary& vocabulary, std::string& chosen_name,
@@ -61,6 +138,7 @@ std::vector<Override> apply_incident(Tree& file, const std::vector<Override>& ov
     const std::string section = each.path.substr(0, each.path.find('.'));
     if (same_name(section, "incidents") || same_name(section, kIncidentPath)) {
       apply_override(file, each, vocabulary, problems);
+      write_out_standard_incidents(file, vocabulary, problems);
     } else {
       others.push_back(each);
     }
@@ -78,6 +156,7 @@ std::vector<Override> apply_incident(Tree& file, const std::vector<Override>& ov
   chosen_name = name->text;
   Tree changes = *chosen;
   use_current_names(changes, problems);
+  if (Tree* const checkup = changes.find("checkup")) make_way_for_story(file, *checkup);
   settle_labels(changes, /*may_number=*/file.find("timeline") == nullptr, problems);
   file.erase("incidents");
   file.erase(kIncidentPath);

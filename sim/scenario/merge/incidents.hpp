@@ -8,6 +8,13 @@
 
 namespace rejoin::sim {
 
+// Whether a search runs the incident before its seeds, instead of running a campaign for it.
+[[nodiscard]] bool is_of_checkup(const Entry& incident);
+
+// Replaces `incidents: standard`, or `standard: true` among other incidents, with the built-in
+// ones.
+void write_out_standard_incidents(Tree& file, const Vocabulary& vocabulary, Problems& problems);
+
 // Checks the form of `incidents`, and merges the one that `incident` names into the file. Both
 // fields may come from overrides. Returns the other overrides, which apply on top of the incident.
 [[nodiscard]] std::vector<Override> apply_incident(Tree& file,

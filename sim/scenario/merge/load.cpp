@@ -5,6 +5,7 @@
 
 #include "model/listing.hpp"
 #include "sim/scenario/merge/chosen_names.hpp"
+#include "sim/scenario/merge/incidents.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/migrate/migrate.hpp"
 #include "sim/scenario/parse/builtin.hpp"
@@ -78,7 +79,10 @@ LoadedFile load_file(const std::string& file, const std::string& text, const Voc
   std::vector<Tree> trees;
   load_chain::add_file(file, text, options, trees, out, problems);
   if (!problems.empty()) return out;
-  for (Tree& each : trees) settle_labels(each, trees.size() == 1, problems);
+  for (Tree& each : trees) {
+    settle_labels(each, trees.size() == 1, problems);
+    write_out_standard_incidents(each, vocabulary, problems);
+  }
   Tree& merged = out.tree.emplace(std::move(trees.back()));
   for (std::size_t i = trees.size() - 1; i > 0; --i) {
     // These identify a file, so they are not inherited.

@@ -20,12 +20,12 @@ constexpr std::size_t kColumns = 100;
 
 // The keys of the file, in the order of the manual.
 const std::vector<std::string_view> kOrder = {
-    "format",      "name",      "about",     "seed",      "trials",     "profile",    "cluster",
-    "membership",  "raft",      "topology",  "network",   "host",       "disk",       "store",
-    "coordinator", "replicate", "versions",  "sync",      "read-fence", "fetch",      "client",
-    "fifo",        "preload",   "timeline",  "nemesis",   "check",      "expect",     "measure",
-    "features",    "knobs",     "published", "incidents", "candidates", "conditions", "goal",
-    "thresholds",  "limits"};
+    "format",      "name",      "about",      "seed",    "trials",     "profile",   "cluster",
+    "membership",  "raft",      "topology",   "network", "host",       "disk",      "store",
+    "coordinator", "replicate", "versions",   "sync",    "read-fence", "fetch",     "client",
+    "fifo",        "preload",   "checkup",    "around",  "timeline",   "nemesis",   "check",
+    "expect",      "measure",   "features",   "knobs",   "published",  "incidents", "candidates",
+    "conditions",  "goal",      "thresholds", "limits"};
 const std::vector<std::string_view> kStepOrder = {"label", "at", "after", "when"};
 
 std::size_t rank(std::string_view key, const std::vector<std::string_view>& order) {

@@ -11,6 +11,7 @@
 #include "sim/scenario/read/fields.hpp"
 #include "sim/scenario/read/form_rows.hpp"
 #include "sim/scenario/read/nemesis/section.hpp"
+#include "sim/scenario/read/nemesis/tolerances.hpp"
 #include "sim/scenario/read/references.hpp"
 #include "sim/scenario/read/timeline/timeline.hpp"
 #include "sim/scenario/read/timeline/workload_clients.hpp"
@@ -286,13 +287,27 @@ const Form<Schedule> kFileForm = {
                  "conditions: { network.loss: [0%, 5%] }"),
     with_example({"incidents", "incidents",
                   "Named variants, each written like a file that extends this one; `rejoin "
-                  "compare` recommends a candidate that qualifies in all"},
+                  "compare` recommends a candidate that qualifies in all. `standard` stands for "
+                  "the built-in checkup, which `rejoin fuzz` runs before its seeds"},
                  "incidents:\n"
                  "  outage: { timeline: [{ label: fault, crash: node-3, for: 1m }] }\n"
                  "  cut: { timeline: [{ label: fault, isolate: node-3, for: 5s }] }"),
     with_example({"incident", "string", "The one of `incidents` to run, usually given with --set"},
                  "incidents: { lossy: { network: { loss: 5% } } }\n"
                  "incident: lossy"),
+    with_example(
+        {"checkup", "checkup",
+         "In an incident: `rejoin fuzz` runs it before the seeds, and its steps are fitted to the "
+         "cluster"},
+        "incidents:\n"
+        "  outage: { checkup: true, timeline: [{ write: key-1 }, { crash: last-node, for: 5s }] }"),
+    with_example({"around", "flag",
+                  "Each seed but the first varies the timeline, as with `rejoin fuzz --around` "
+                  "(default: false)",
+                  [](ReadContext& in, const Entry& entry, Schedule&) {
+                    (void)read_as<bool>(in, entry.value, "around", ParamType::flag);
+                  }},
+                 "around: true"),
     with_example(
         {"measure", "measure", "Named quantities that `rejoin run` measures over the trials"},
         "measure:\n"
@@ -322,6 +337,11 @@ std::optional<Nemesis> read_schedule(ReadContext& in) {
     if (const Tree* const capacity = cluster->find("capacity")) read_capacities(in, *capacity);
     read_systems(in, *cluster);
   }
+  // The steps of a story may name the spare node.
+  if (const Tree* const nemesis = file.find("nemesis");
+      nemesis != nullptr && nemesis->find("tolerates") != nullptr &&
+      file.find("checkup") != nullptr && in.is_cluster_known)
+    make_room_for(*nemesis->find("tolerates"), in.schedule);
   if (const Tree* const preload = file.find("preload")) read_preload(in, *preload);
   read_section(in, file, "", kFileForm);
   if (const Tree* const membership = file.find("membership")) follow_detector(in, *membership);

@@ -7,6 +7,7 @@
 #include "model/distribution.hpp"
 #include "model/listing.hpp"
 #include "sim/scenario/merge/merge.hpp"
+#include "sim/scenario/read/checkup/story.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/expect.hpp"
 #include "sim/scenario/read/nemesis/nemesis.hpp"
@@ -277,6 +278,7 @@ void add_system_types(const Vocabulary& vocabulary, Types& types) {
   types["answers"] = one_or_list(types.at("label"));
   types["files"] = named(of_form(kConfigFileForm, types));
   types["mounts"] = any_of({types.at("strings"), types.at("named-texts")});
+  types["claim-scope"] = {{"enum", choices_of(ClaimScope{})}};
   types["restart-policy"] = {{"enum", choices_of(RestartPolicy{})}};
   types["start-after"] = any_of({types.at("strings"), types.at("named-texts")});
   types["ports"] = named({{"type", "integer"}});
@@ -337,7 +339,9 @@ void add_question_types(const Vocabulary& vocabulary, Types& types) {
   types["requirements"]["propertyNames"] = any_of({types.at("goal-metric"), {{"pattern", "^x-"}}});
   types["goal"] = of_form(kGoalForm, types);
   types["candidates"] = named(any_of({types.at("string"), types.at("settings")}));
-  types["incidents"] = named(any_of({{{"type", "object"}}, {{"const", false}}}));
+  types["incidents"] = any_of({{{"const", "standard"}}, named({{"type", {"object", "boolean"}}})});
+  types["needs"] = one_or_list({{"type", "string"}});
+  types["checkup"] = any_of({{{"const", true}}, of_form(kCheckupForm, types)});
   types["conditions"] = named({{"type", "array"}, {"minItems", 1}});
 }
 

@@ -4,6 +4,7 @@
 
 #include "model/diagnosis_kinds.hpp"
 #include "model/system.hpp"
+#include "sim/scenario/merge/incidents.hpp"
 #include "sim/scenario/read/form_rows.hpp"
 #include "sim/scenario/read/nemesis/held.hpp"
 #include "sim/scenario/read/nemesis/hosts.hpp"
@@ -23,8 +24,14 @@ void check_rounds(ReadContext& in, const Tree& section, Nemesis& nemesis) {
       in.problems.add(value->mark, "`nemesis." + key + "` " + why, hint);
   };
   if (section.find("rounds") == nullptr) {
-    for (const char* const key : {"keys", "reads", "deletes", "value-size"})
-      reject(key, "describes the load of `rounds`", "add `rounds: 5`, or remove it");
+    const Tree* const incidents = in.file.find("incidents");
+    const bool has_checkup =
+        in.file.find("checkup") != nullptr ||
+        (incidents != nullptr && std::ranges::any_of(incidents->entries, is_of_checkup));
+    for (const std::string key : {"keys", "reads", "deletes", "value-size"}) {
+      if (!has_checkup || key == "keys" || key == "reads")
+        reject(key, "describes the load of `rounds`", "add `rounds: 5`, or remove it");
+    }
     return;
   }
   for (const char* const key : {"until", "lasting"})
@@ -111,8 +118,10 @@ const Form<Nemesis> kNemesisForm = {
         "reads", "share",
         "With `rounds`: the share of reads. Above 0%, clients compete for the "
         "keys, as checks of the history need; otherwise a key seldom changes twice in a round"),
-    member<&Nemesis::deletes>("deletes", "flag", "With `rounds`: clients also delete keys"),
-    {"value-size", "size", "With `rounds`: some values are this long (default: all are short)",
+    member<&Nemesis::deletes>("deletes", "flag",
+                              "With `rounds` or a checkup: clients also delete keys"),
+    {"value-size", "size",
+     "With `rounds` or a checkup: some values are this long (default: all are short)",
      [](ReadContext& in, const Entry& entry, Nemesis& out) {
        out.value_bytes =
            read_as<Size>(in, entry.value, "value-size", ParamType::size).value_or(Size{}).bytes;

@@ -2,6 +2,7 @@
 #include "sim/scenario/read/question/question.hpp"
 #include "model/records/metrics.hpp"
 #include "model/text/strings.hpp"
+#include "sim/scenario/merge/incidents.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/merge/system_value.hpp"
 #include "sim/scenario/parse/builtin.hpp"
@@ -231,7 +232,9 @@ ComparisonQuestion read_question(ReadContext& in) {
   if (const Tree* const map = in.file.find("candidates")) read_candidates(in, *map, out);
   if (const Tree* const map = in.file.find("conditions")) read_conditions(in, *map, out);
   if (const Tree* const map = in.file.find("incidents")) {
-    for (const Entry& each : map->entries) out.incidents.push_back(each.key);
+    for (const Entry& each : map->entries) {
+      if (!is_of_checkup(each)) out.incidents.push_back(each.key);
+    }
   }
   out.goal.is_asked =
       in.file.find("goal") != nullptr || !out.candidates.empty() || !out.incidents.empty();

@@ -1,0 +1,19 @@
+# The node that was repaired becomes a source of repair, and has to hold its share alone.
+format: 1
+about: after a node has caught up, the others go down in turn
+checkup: { needs: [kills], nodes: 2 }
+timeline:
+  - { label: T0, write: key-1..key-6 }
+  - { label: formed, wait: converged }
+  - { label: T1, crash: { target: last-node, of: process } }
+  - { label: T2, write: { keys: [key-1..key-3, new-1..new-6], via: first-node } }
+  - { label: T3, after: 2s, end: T1 }
+  - { label: T4, wait: converged }
+  - label: T5
+    for-each: all-but-last
+    steps:
+      - { label: each-turn-down, crash: { target: each-node, of: process } }
+      - { read: { keys: new-1..new-6, via: last-node } }
+      - { write: { keys: each-turn-1..each-turn-3, via: last-node } }
+      - { end: each-turn-down }
+      - { wait: converged }
