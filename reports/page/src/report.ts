@@ -19,6 +19,7 @@ import { spacetime } from './views/spacetime';
 import { strip } from './views/strip';
 import { transactions } from './views/transactions';
 import { has_violations_tab, is_checked_late, violations } from './views/violations';
+import { checkup_text } from './views/checkup';
 
 function first_state(data: PageData): State {
   if (data.kind !== 'run') return initial;
@@ -118,7 +119,7 @@ function headline(data: PageData, store: Store): HTMLElement {
     h(
       'p',
       {},
-      `${count(data.failed)} of ${plural(data.seeds, 'seed')} failed${others}; ${what_ran(data)}`,
+      `${checkup_text(data)}${count(data.failed)} of ${plural(data.seeds, 'seed')} failed${others}; ${what_ran(data)}`,
     ),
   );
 }

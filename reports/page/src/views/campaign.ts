@@ -9,7 +9,7 @@ import { count, seed_text } from '../format';
 import { heatmap } from '../table';
 import { failure_articles, other_files, replayed_articles } from './failures';
 import { checked } from './checked';
-import { checkup } from './checkup';
+import { checkup, checkup_totals } from './checkup';
 import { regressions } from './history';
 import { searches, strikes } from './guidance';
 
@@ -125,10 +125,7 @@ export const campaign: Make<CampaignData> = (data) => {
 
   const has_other_failures =
     data.replayed?.length || data.others?.some((each) => each.verdict !== 'pass');
-  const incidents = (data.checkup ?? []).filter(
-    (each) => each.outcome !== 'left-out' && each.outcome !== 'not-run',
-  );
-  const harmed = incidents.filter((each) => each.outcome === 'fail').length;
+  const incidents = checkup_totals(data);
   const unreached = data.unreached ?? [];
   const fact = (n: string, what: string, bad = false): HTMLElement =>
     h('div', { class: bad ? 'fact bad' : 'fact' }, h('b', {}, n), h('span', {}, what));
@@ -142,8 +139,12 @@ export const campaign: Make<CampaignData> = (data) => {
       h(
         'div',
         { class: 'facts' },
-        incidents.length
-          ? fact(`${harmed} of ${incidents.length}`, 'incidents failed', harmed > 0)
+        incidents.ran
+          ? fact(
+              `${incidents.failed} of ${incidents.ran}`,
+              'incidents failed',
+              incidents.failed > 0,
+            )
           : null,
         fact(count(data.seeds), data.seeds === 1 ? 'seed' : 'seeds'),
         fact(count(data.failed), 'failed', data.failed > 0),
@@ -177,7 +178,7 @@ export const campaign: Make<CampaignData> = (data) => {
       ...replayed_articles(data, data.replayed),
       ...other_files(data),
       data.undecided?.length
-        ? h('h2', {}, incidents.length ? 'Undecided runs' : 'Undecided seeds')
+        ? h('h2', {}, incidents.ran ? 'Undecided runs' : 'Undecided seeds')
         : null,
       ...failure_articles(data, data.undecided),
       ...checked(data),
