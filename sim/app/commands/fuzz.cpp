@@ -96,10 +96,11 @@ const Formats<Campaigns> kFormats = {
 
 // What can be said of a file before its campaign.
 struct FirstLook {
-  std::string wrong;        // text for standard error; empty: it can be run
-  std::string system = {};  // what is run, as RunRecord has it
-  std::string sync = {};    // `none`, `rejoin-sync+read-repair`
-  REJOIN_FIELDS(wrong, system, sync)
+  std::string wrong;             // text for standard error; empty: it can be run
+  std::string system = {};       // what is run, as RunRecord has it
+  std::string sync = {};         // `none`, `rejoin-sync+read-repair`
+  bool varies_incident = false;  // of the checkup, so it says nothing about the file's own timeline
+  REJOIN_FIELDS(wrong, system, sync, varies_incident)
 };
 
 FirstLook look_at(const Job& job, std::uint64_t seed) {
@@ -112,7 +113,10 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
     return {.wrong = {}, .system = {}, .sync = "drawn by seed"};
   return {.wrong = {},
           .system = sim::system_of(schedule)->title(),
-          .sync = replication_of(schedule.node).has_leader ? replicate : sync_of(schedule)};
+          .sync = replication_of(schedule.node).has_leader ? replicate : sync_of(schedule),
+          .varies_incident = !job.scenario.checkup().empty() &&
+                             std::ranges::count(schedule.requests, RequestKind::incident,
+                                                &TestRequest::kind) != 0};
 }
 
 // Drawing a seed may fail by what the seed picked: that is a finding of the campaign. What is wrong
@@ -133,11 +137,11 @@ FirstLook first_look(const Job& job, const sim::SeedRange& seeds) {
       continue;
     }
     FirstLook look = decode<FirstLook>(answer->reply).value_or(FirstLook{});
-    if (look.wrong.empty()) return look;
+    if (look.wrong.empty() && !look.varies_incident) return look;
     if (out.wrong.empty()) out = std::move(look);
   }
   if (died) out.wrong.clear();
-  out.sync = "unknown";
+  if (!out.varies_incident) out.sync = "unknown";
   return out;
 }
 
@@ -176,6 +180,7 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
   for (const Job& job : *jobs) {
     looks.push_back(first_look(job, command.seeds));
     wrong += looks.back().wrong;
+    if (looks.back().wrong.empty() && command.runs_checkup) wrong += problems_of_checkup(job);
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
   if (!command.keep_files.empty()) {
@@ -535,7 +540,7 @@ const bool kRegistered = Commands::add(
      .examples = {{"fuzz partition-rejoin --sync none", "Run seeds 1 to 1000 without repair."},
                   {"fuzz everything --set replicate=raft",
                    "Let each seed also draw the rest of the configuration."},
-                  {"fuzz t0-t5 --around --runs 20",
+                  {"fuzz t0-t5 --sync rejoin-sync --around --runs 20",
                    "Vary the times, lengths and targets of a timeline."},
                   {"fuzz partition-rejoin --runs 1000000 --max-time 10m -x",
                    "Search for ten minutes, or until the first failure."}},

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/printable.hpp"
+#include "model/wire.hpp"
 #include "reports/campaign/checkup.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/outputs/seed_line.hpp"
@@ -29,6 +30,19 @@ std::string command_of(const std::string& incident, const Job& job, Selection se
 
 }  // namespace
 }  // namespace checkup_lines
+
+std::string problems_of_checkup(const Job& job) {
+  if (job.scenario.checkup().empty()) return {};
+  sim::Workers worker({.count = 1}, sim::trial_work(job.scenario, {}));
+  for (const sim::CheckupIncident& each : job.scenario.checkup()) {
+    if (each.omission) continue;
+    const auto schedule = sim::drawn(worker, each.variation.weather, encode(each.variation));
+    // A draw that ends its process is a failure, which the checkup reports.
+    if (!schedule && !schedule.error().died && !worker.failed())
+      return error_text(job.file + ", incident " + each.name + ": " + schedule.error().why);
+  }
+  return {};
+}
 
 void report_checkup(sim::FuzzOptions& options, const FuzzCommand& command, const Job& job,
                     Outputs& outputs, ProgressLine& progress) {

@@ -25,6 +25,21 @@ incidents:
     checkup: true
     timeline: [{ write: key-1 }, { after: 1s, crash: node-3, for: 1s }]
 """
+SLOW_COPY = """
+cluster: { nodes: 3, partitions: 1 }
+versions: timestamp
+sync: rejoin-sync
+preload: { keys: key-1..key-300, value-size: 4KiB }
+fetch: { chunk: 16KiB }
+network: { link-bandwidth: 16KiB }
+raft: { election: 5s..8s, heartbeat: 1s }
+membership: { remove-after: never }
+limits: { settle: 40s }
+check: [replicas-converge]
+timeline: [{ write: key-1 }]
+incidents:
+  slow: { about: a copy is slow, checkup: true, timeline: [{ at: 15s, restart: { target: node-2, wipe: true } }] }
+"""
 LINES = """
   a node returns after missing writes       FAIL  replicas do not converge
   an idle node restarts                     ok
@@ -78,6 +93,18 @@ class Store(Searches):
     def test_a_system_with_repair_passes(self):
         report = self.json_of(self.file(STORE), "--runs", 1, "--sync", "rejoin-sync+merkle")
         self.assertEqual(report["verdict"], "pass")
+
+    def test_an_undecided_incident_makes_the_search_unknown(self):
+        file = self.file(SLOW_COPY)
+        done = self.search(file, "-x", "--no-shrink")
+        self.assertEqual(done.returncode, 1)
+        self.assertRegex(done.stdout, r"a copy is slow +UNKNOWN  no result for replicas-converge\n\nUNKNOWN ")
+
+    def test_a_timeline_that_cannot_be_run_is_bad_input(self):
+        for step in "{ write: key-1 }", "{ write: key-1..key-3 }":  # in the file, and in an incident
+            file = self.file(STORE.replace(step, "{ workload: { keys: a, for: 5s } }", 1))
+            done = rejoin("fuzz", file, "--save-dir", file.with_name("saved"), "--runs", 4)
+            self.assertEqual((done.returncode, done.stdout), (2, ""))
 
     def test_around_replays_the_failures_of_the_plain_search(self):
         file = self.file(STORE.split("incidents:")[0].replace(
