@@ -141,6 +141,7 @@ void GainWatch::sample(const ClaimantPtr& claimant, std::size_t count) {
     if (copy.state != Copy::State::held && !claimant->queued.contains(key))
       lacked.emplace_back(copy.read_at, key);
   }
+  // There are no ties, because the keys differ.
   std::ranges::sort(lacked);
   lacked.resize(std::min(lacked.size(), count));
   for (const auto& [at, key] : lacked) {
