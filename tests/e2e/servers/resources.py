@@ -72,6 +72,11 @@ class Lookalikes(Server):
         self.passing(scenario("closes-late", RESTARTS))
         self.fails(scenario("closes-late", RESTARTS, "{ released-within: 10s }"), "descriptor-leak", "rest of 10s")
 
+    def test_a_power_loss_leaves_connections_behind_unless_they_have_keepalive(self):
+        power_losses = RESTARTS.replace("process", "machine")
+        self.fails(scenario("lacks-keepalive", power_losses), "descriptor-leak", "only TCP keepalive")
+        self.passing(scenario("correct", power_losses))
+
     def test_a_burst_of_retries_passes(self):
         self.passing(scenario("bursts", OUTAGE))
 

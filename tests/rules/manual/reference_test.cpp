@@ -168,7 +168,8 @@ std::string introduction_of(const ListKind& kind) {
   if (kind.name != "invariants") return "";
   return " Unless its entry says otherwise, an invariant is checked whether or not the run "
          "settles. The built-in store also has [audits and invariants of "
-         "Raft](../internals/protocols.md#audits-and-invariants-of-raft).";
+         "Raft](../internals/protocols.md#audits-and-invariants-of-raft). [Leaks and needless "
+         "traffic](resources.md) describes `resources-are-bounded`.";
 }
 
 std::vector<Words> parameter_rows(const ListEntry& entry) {

@@ -1,5 +1,6 @@
 // Checks descriptors, threads and messages, as the simulator sees them from outside.
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +22,10 @@ constexpr std::int64_t kUsualSecondsMin = 4;
 constexpr Duration kRepeatsLastMin = 10s;
 constexpr std::int64_t kRepeatsMin = 4;
 constexpr Duration kRestingMin = 15s;
+
+// By Resource. They are part of the signatures of saved failures.
+constexpr std::array<const char*, kResourceKinds> kSymptoms = {
+    "open-sockets", "open-sockets", "closed-sockets", "files", "other-descriptors", "threads"};
 
 using Wide = __int128;
 
@@ -86,17 +91,22 @@ Finding leak_finding(const SoakPlan& plan, const ConfirmedLeak& leak,
       is_by_restarts
           ? "over " + count_text(plan.rounds, "restart")
           : "in " + to_text(Duration(plan.down * static_cast<std::int64_t>(plan.rounds)));
+  const std::string restarts = plan.loses_power ? " loses power and restarts" : " restarts";
+  std::string kind = is_of_threads ? "" : std::string(", mostly ") + plural_of(leak.kind);
+  if (plan.loses_power && leak.kind == Resource::open_socket)
+    kind += " (only TCP keepalive or a timeout ends a connection whose peer has lost power)";
   return {.node = leak.node,
           .says = to_name(leak.node) + " leaks " + resource +
-                  (is_by_restarts ? " when " + peer + " restarts" : " while " + peer + " is down") +
+                  (is_by_restarts ? " when " + peer + restarts : " while " + peer + " is down") +
                   ": in a longer run, it went from " + grouped(leak.before) + " to " +
                   grouped(leak.after_rounds) + ' ' + rounds + ", and still had " +
-                  grouped(leak.after_rest) + " after a rest of " + to_text(plan.rest) +
-                  (is_of_threads ? "" : std::string(", mostly ") + plural_of(leak.kind)) +
+                  grouped(leak.after_rest) + " after a rest of " + to_text(plan.rest) + kind +
                   allow_with("raise `max-growth` (" + grouped(limits.max_growth) +
                              ") or `released-within`"),
           .code = is_of_threads ? "thread-leak" : "descriptor-leak",
           .fields = Details()
+                        // Shrinking must not turn one leak into another.
+                        .add(kFieldSymptom, kSymptoms.at(static_cast<std::size_t>(leak.kind)))
                         .add("peer", plan.peer)
                         .add("grows_with", is_by_restarts ? "restarts" : "outage")
                         .add("before", std::to_string(leak.before))
@@ -262,7 +272,7 @@ class ResourcesAreBounded final : public Invariant {
     "program grow with 3 restarts of its peers in a row, or during an idle outage, a longer run "
     "repeats that and then rests. Only a leak that it confirms is a violation. Messages are "
     "checked only against the limits that you set. Handlers and libraries need such a limit, and "
-    "the built-in store is not supported. See [Leaks and needless traffic](resources.md).",
+    "the built-in store is not supported. See `rejoin help resources`.",
     {.example = "cluster: { system: { program: ./server } }\n"
                 "timeline:\n"
                 "  - { at: 10s, crash: node-3, for: 30s }\n"

@@ -1,4 +1,4 @@
-"""server.py BEHAVIOUR PEER...: a replicated map that handles its peers in the way that BEHAVIOUR names.
+"""server.py BEHAVIOUR PEER,...: a replicated map that handles its peers in the way that BEHAVIOUR names.
 
 Each node keeps one connection to each peer, and reconnects when it breaks. Nothing is stored on disk.
 """
@@ -10,7 +10,7 @@ import sys
 import threading
 import time
 
-BEHAVIOUR, PEERS = sys.argv[1], sys.argv[2:]
+BEHAVIOUR, PEERS = sys.argv[1], sys.argv[2].split(",")
 SYNC_PERIOD = {"resends": 1.0, "syncs-often": 2.0, "syncs-seldom": 5.0}.get(BEHAVIOUR)
 values: dict[bytes, bytes] = {}
 links: dict[str, socket.socket] = {}
@@ -81,7 +81,9 @@ def answer(request: bytes) -> bytes | None:
 def serve() -> None:
     selector = selectors.DefaultSelector()
     for port in (7000, 8080):
-        selector.register(socket.create_server(("", port)), selectors.EVENT_READ)
+        listener = socket.create_server(("", port))
+        listener.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, BEHAVIOUR != "lacks-keepalive")
+        selector.register(listener, selectors.EVENT_READ)
     pending: dict[socket.socket, bytes] = {}
     while True:
         for ready, _ in selector.select():
