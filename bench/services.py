@@ -55,12 +55,18 @@ SERVICES = {
 @dataclass
 class Search:
     seconds: float
+    checkup_seconds: float
+    seeds: int
     incident: str | None  # the story of the checkup that failed first
-    verdict: str
+    saved: list[str]  # failures, and seeds that are UNKNOWN
+
+    @property
+    def has_failed(self) -> bool:
+        return any(not each.startswith("unknown") for each in self.saved)
 
     def __str__(self) -> str:
-        where = f" in the checkup ({self.incident})" if self.incident else ""
-        return f"{self.verdict}{where} after {self.seconds:.0f} s"
+        where = f'"{self.incident}"' if self.incident else f"{self.seeds} seeds, checkup {self.checkup_seconds:.0f} s"
+        return f"{', '.join(self.saved) or 'no failure'} after {self.seconds:.0f} s ({where})"
 
 
 def processor_seconds(pid: int) -> float:
@@ -79,23 +85,25 @@ def search(folder: Path, seconds_max: float, stops_at_failure: bool, rejoin: str
         child = subprocess.Popen([rejoin, "fuzz", "scenario.yaml", "-j", "1", "--no-shrink", "--reseeds=0",
                                   *(["-x"] if stops_at_failure else [])],
                                  cwd=folder, stdout=output, stderr=subprocess.STDOUT)
-    seconds = 0.0
-    failed = None
+    seconds, checkup_seconds = 0.0, 0.0
+    lines: list[tuple[str, str]] = []
     # The checkup would go on after a failure, and --max-time counts real time.
-    while child.poll() is None and seconds < seconds_max and not (failed and stops_at_failure):
+    while child.poll() is None and seconds < seconds_max + (0 if stops_at_failure else checkup_seconds):
         seconds = max(seconds, processor_seconds(child.pid))
-        failed = re.search(r"^  (\w.*?)  +FAIL\b", log.read_text(), re.MULTILINE)
-        if any(folder.glob("results/fuzz/*/*/schedule.yaml")) and stops_at_failure and not failed:
-            time.sleep(1)
-            failed = re.search(r"^  (\w.*?)  +FAIL\b", log.read_text(), re.MULTILINE)
+        now = re.findall(r"^  (\w.*?)  +(ok|FAIL|UNKNOWN|VACUOUS)\b", log.read_text(), re.MULTILINE)
+        checkup_seconds, lines = (checkup_seconds if now == lines else seconds), now
+        if stops_at_failure and any(outcome == "FAIL" for _, outcome in lines):
             break
         time.sleep(0.2)
     child.send_signal(signal.SIGINT)
     child.wait()
-    verdict = re.search(r"^(PASS|FAIL|UNKNOWN|VACUOUS|INTERRUPTED)\b", log.read_text(), re.MULTILINE)
-    if verdict is None:
+    failed = [story for story, outcome in lines if outcome == "FAIL"]
+    text = " ".join(log.read_text().split())
+    seeds = re.search(r"(\d+) of (\d+) seeds? failed", text)
+    if re.search(r"\b(PASS|FAIL|UNKNOWN|VACUOUS|INTERRUPTED) ", text) is None:
         sys.exit(f"the search in {folder} has no verdict:\n{log.read_text()}")
-    return Search(seconds, failed[1] if failed else None, verdict[1])
+    saved = [each.parent.name for each in folder.glob("results/fuzz/*/*/schedule.yaml")]
+    return Search(seconds, checkup_seconds, int(seeds[2]) if seeds else 0, failed[0] if failed else None, saved)
 
 
 def prepare(name: str, folder: Path) -> None:
@@ -135,9 +143,9 @@ def measure(pattern: str, work: Path, jobs: int) -> bool:
     with ThreadPoolExecutor(jobs) as pool:
         results = list(zip(trials, pool.map(lambda each: trial(each[0], each[1], work), trials), strict=True))
     bugs = [result for (_, bug), result in results if bug != "none"]
-    found = [each for each in bugs if each.verdict == "FAIL"]
+    found = [each for each in bugs if each.has_failed]
     print(f"Found {len(found)} of {len(bugs)} bugs, {sum(each.incident is not None for each in found)} in the checkup.")
-    return all(result.verdict not in ("FAIL", "UNKNOWN") for (_, bug), result in results if bug == "none")
+    return not any(result.saved for (_, bug), result in results if bug == "none")
 
 
 def main() -> None:
