@@ -268,7 +268,7 @@ class ResourcesAreBounded final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<ResourcesAreBounded>(
     "resources-are-bounded",
     "nodes leak no descriptors or threads, and keep the file's limits on needless messages",
-    "It observes the run from outside, and sends no requests. If the descriptors or threads of a "
+    "Checked at the end, from what the simulator has observed. If the descriptors or threads of a "
     "program grow with 3 restarts of its peers in a row, or during an idle outage, a longer run "
     "repeats that and then rests. Only a leak that it confirms is a violation. Messages are "
     "checked only against the limits that you set. Handlers and libraries need such a limit, and "
