@@ -62,6 +62,8 @@ inline constexpr DiagnosisKind kDiagnosisKinds[] = {
     // Steps and faults.
     {"fault-without-target", Effect::vacuous, "The fault of a step found nothing to act on."},
     {"fault-without-effect", Effect::vacuous, "The fault of a step changed nothing."},
+    {"variation-stalled", Effect::vacuous,
+     "In a seed around a timeline, the event that a step waits for did not come."},
     {"step-unfinished", Effect::unknown, "The cluster did not carry out an operator's order."},
     {"leave-without-exit", Effect::unknown,
      "A program accepted `leave` but did not exit, so its drain may be incomplete."},

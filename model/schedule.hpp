@@ -242,10 +242,12 @@ struct Expectation {
   // mended it may show nothing.
   bool nothing = false;
   std::map<std::string, MetricBound> metrics;
+  // The timeline was varied, which may have taken away an event that a step waits for.
+  bool is_varied = false;
 
   // A search ignores the expected outcome of its file, but not the gaps that the file accepts.
   [[nodiscard]] Expectation only_gaps() const {
-    return {.violates = {}, .vacuous = vacuous, .metrics = {}};
+    return {.violates = {}, .vacuous = vacuous, .metrics = {}, .is_varied = is_varied};
   }
 };
 

@@ -91,6 +91,12 @@ SeedSources read_picked(Tree& file, ReadContext& in) {
   if (file.find("checkup") != nullptr) out.story = fit_story(file, in.vocabulary, in.problems);
   out.nemesis = read_schedule(in);
   if (out.story) complete_story(in.schedule);
+  for (const Step& step : in.schedule.timeline) {
+    const auto* const operate = std::get_if<action::Operate>(&step.action);
+    if (operate != nullptr && operate->expect && asks_around(file))
+      in.notes.insert("a search ignores the `expect` of step " + step.label +
+                      "; only the invariants decide, such as `no-stale-read` under `check`");
+  }
   return out;
 }
 

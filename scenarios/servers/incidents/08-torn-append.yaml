@@ -6,7 +6,7 @@ checkup: { needs: [power-loss] }
 timeline:
   - { label: T0, write: key-1..key-3 }
   - { label: formed, wait: converged }
-  - { label: T1, partition: [[last-node], [others]] }
+  - { label: T1, partition: [[last-node], [others]], needs: partitions }
   - label: T2
     for-each: 8
     steps:

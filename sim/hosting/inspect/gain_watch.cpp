@@ -22,8 +22,23 @@ constexpr Duration kTimePerLine = 10s;
 constexpr int kLinesInBurstMax = 4;
 constexpr Duration kPollIntervalMin = 500ms;
 
+MakeValueSpotter& spotter_maker() {
+  static MakeValueSpotter make = nullptr;
+  return make;
+}
+
 }  // namespace
 }  // namespace gain_watch
+
+bool register_value_spotter(MakeValueSpotter make) {
+  gain_watch::spotter_maker() = make;
+  return true;
+}
+
+GainWatch::GainWatch(Prober& prober, const RepairClaims& claims)
+    : prober_(prober), claims_(claims) {
+  if (const MakeValueSpotter make = gain_watch::spotter_maker()) spotter_ = make();
+}
 
 void GainWatch::on_disturbance() {
   prober_.after(gain_watch::kPollIntervalMin,
@@ -58,7 +73,7 @@ void GainWatch::on_output(NodeId node) {
 }
 
 void GainWatch::on_invoked(const Operation& operation) {
-  finder_.add(operation);
+  if (spotter_) spotter_->add(operation);
   in_use_until_[operation.key] = prober_.now() + prober_.schedule().client.try_timeout;
 }
 
@@ -80,9 +95,8 @@ void GainWatch::on_message(Address to, ByteView frame) {
   const ClaimantPtr& claimant = found->second;
   const MonotonicTime now = prober_.now();
   const std::string_view bytes(reinterpret_cast<const char*>(frame.data()), frame.size());
-  for (const ValueMatch& match :
-       finder_.find(bytes, ValueFinder::Medium::network, ValueFinder::Ending::closed)) {
-    const Operation* const write = prober_.world().find_write(match.write);
+  for (const RequestId request : spotter_->writes_in(bytes)) {
+    const Operation* const write = prober_.world().find_write(request);
     if (write == nullptr || now < in_use_until_[write->key]) continue;
     const auto copy = claimant->copies.find(write->key);
     if (copy == claimant->copies.end() || now < copy->second.next_arrival) continue;
@@ -107,7 +121,7 @@ void GainWatch::observe(const CopyRead& copy) {
   if (claim == nullptr || !claim->terms.covers_gains ||
       prober_.world().newest_acknowledged(read.key, claim->started).empty())
     return;
-  if (claimants_.empty()) {
+  if (claimants_.empty() && spotter_) {
     prober_.kernel().watch_node_messages(
         [this](Address /*from*/, Address to, ByteView frame) { on_message(to, frame); });
   }

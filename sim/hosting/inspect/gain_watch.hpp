@@ -15,16 +15,27 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <string_view>
+#include <vector>
 
 #include "sim/hosting/inspect/prober.hpp"
 #include "sim/hosting/inspect/repair_claims.hpp"
-#include "sim/hosting/trace/value_finder.hpp"
 
 namespace rejoin::sim {
 
+// Finds the values of clients in a message. It needs a library that the core does not link.
+class ValueSpotter {
+ public:
+  virtual ~ValueSpotter() = default;
+  virtual void add(const Operation& operation) = 0;
+  [[nodiscard]] virtual std::vector<RequestId> writes_in(std::string_view message) = 0;
+};
+using MakeValueSpotter = std::unique_ptr<ValueSpotter> (*)();
+bool register_value_spotter(MakeValueSpotter make);
+
 class GainWatch {
  public:
-  GainWatch(Prober& prober, const RepairClaims& claims) : prober_(prober), claims_(claims) {}
+  GainWatch(Prober& prober, const RepairClaims& claims);
 
   void on_disturbance();
   void on_stop(NodeId node);
@@ -68,7 +79,7 @@ class GainWatch {
   Prober& prober_;
   const RepairClaims& claims_;
   std::map<NodeId, ClaimantPtr> claimants_;
-  ValueFinder finder_;
+  std::unique_ptr<ValueSpotter> spotter_;      // null if none is registered
   std::map<Key, MonotonicTime> in_use_until_;  // by clients, whose requests also move values
   std::uint64_t disturbances_ = 0;
   MonotonicTime next_gain_{};  // Gains before this belong to the same change of members.

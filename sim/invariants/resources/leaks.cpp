@@ -74,6 +74,10 @@ bool still_grows(const std::vector<ResourceCounts>& counts, std::size_t round, G
   const auto is_lower = [&](const ResourceCounts& each) {
     return level_of(each, gauge, loses_power) < level_of(counts[round], gauge, loses_power);
   };
+  // Such a count has probably met the limit of its process, and not that of a pool.
+  if (level_of(counts[round], gauge, loses_power) - level_of(counts.front(), gauge, loses_power) >
+      kGrowthWanted)
+    return true;
   return std::all_of(counts.begin(),
                      counts.begin() + static_cast<std::ptrdiff_t>(round - kStallRounds + 1),
                      is_lower);

@@ -140,7 +140,11 @@ void note_unfired(const Schedule& schedule, const std::vector<std::size_t>& unfi
                      std::to_string(all - unfired.size()) + " of " + std::to_string(all) +
                      " steps were applied";
     }
-    record.add_unmet(std::move(missed));
+    if (!schedule.expect.is_varied) {
+      record.add_unmet(std::move(missed));
+    } else if (step == unfired.front()) {
+      record.warn({"variation-stalled", missed.says, {{"step", what.label}}});
+    }
   }
 }
 

@@ -7,7 +7,6 @@
 #include "model/roles.hpp"
 #include "sim/scenario/draw/striker.hpp"
 #include "sim/scenario/draw/time_warp.hpp"
-#include "sim/scenario/read/nemesis/lengths.hpp"
 #include "sim/scenario/read/timeline/timeline.hpp"
 
 namespace rejoin::sim {
@@ -49,6 +48,18 @@ NodeId only_coordinator(const Schedule& schedule) {
   return all.size() == 1 && !capabilities_of(schedule).has_node_options ? *all.begin() : NodeId();
 }
 
+// Another node may not own the keys.
+bool is_read_as_owner(NodeId node, const Schedule& schedule) {
+  const std::uint32_t copies = capabilities_of(schedule).has_node_options
+                                   ? schedule.node.partitioning.replication
+                                   : schedule.cluster.copies;
+  return copies != 0 && copies < schedule.cluster.nodes &&
+         std::ranges::any_of(schedule.timeline, [node](const Step& step) {
+           const auto* const operate = std::get_if<action::Operate>(&step.action);
+           return operate != nullptr && operate->direct && operate->via == node;
+         });
+}
+
 class Drawer {
  public:
   Drawer(ReadContext& in, const Around& around, const Variation& variation)
@@ -61,6 +72,7 @@ class Drawer {
 
   void run() {
     if (!around_.is_as_written) {
+      schedule_.expect.is_varied = true;
       warp_times(schedule_, dice_);
       if (below(4) != 0) trade_places();
     }
@@ -72,10 +84,16 @@ class Drawer {
           labels_[name].push_back(step.label);
       }
     }
+    const bool has_classes = in_.file.find("nemesis")->find("tolerates") != nullptr;
     if (!around_.is_as_written && below(3) != 0)
-      in_.file.find("nemesis")->find("tolerates") != nullptr ? add_tolerated(*nemesis)
-                                                             : add_one_drawn(*nemesis);
+      has_classes ? add_tolerated(*nemesis) : add_one_drawn(*nemesis);
     schedule_.requests = requests_of_seed(*nemesis, labels_, "try more seeds");
+    for (TestRequest& each : schedule_.requests) {
+      const NemesisFault* const fault = find_named(nemesis->faults, each.name);
+      if (!has_classes || each.kind != RequestKind::fault || fault == nullptr || !each.omission)
+        continue;
+      if (auto why = why_not_added(*fault, *nemesis)) each.omission = std::move(why);
+    }
     // The timeline alone asks for no other fault.
     const auto is_used = [this](const std::string& name) { return labels_.contains(name); };
     if (around_.is_as_written)
@@ -110,11 +128,11 @@ class Drawer {
     };
     const bool is_first =
         role != nullptr ? nodes_in_role(cluster, role->name).front() == node : node == NodeId(1);
-    const bool is_special = (is_first && (has_text("first") || has_text("others"))) ||
-                            cluster.capacities.contains(node) ||
-                            cluster.initial_logs.contains(node) ||
-                            node == only_coordinator(schedule_) ||
-                            std::ranges::count(schedule_.limits.core, select(node)) != 0;
+    const bool is_special =
+        (is_first && (has_text("first") || has_text("others"))) ||
+        cluster.capacities.contains(node) || cluster.initial_logs.contains(node) ||
+        node == only_coordinator(schedule_) || is_read_as_owner(node, schedule_) ||
+        std::ranges::count(schedule_.limits.core, select(node)) != 0;
     return std::tuple(role != nullptr ? role->name : "", site - schedule_.topology.sites.begin(),
                       is_initial_member(cluster, node), is_special ? node : NodeId());
   }
@@ -143,20 +161,28 @@ class Drawer {
 
   // ---- The added fault ----
 
-  [[nodiscard]] bool is_allowed(const NemesisFault& fault, const Nemesis& nemesis) const {
+  [[nodiscard]] std::optional<Omission> why_not_added(const NemesisFault& fault,
+                                                      const Nemesis& nemesis) const {
     const NemesisSpec& spec = fault.plugin->nemesis;
+    const FaultTraits& traits = fault.plugin->traits;
     if (changes_members(fault) || !fault.lasts || fault.when || spec.restarts ||
-        spec.after != NemesisSpec::After::nothing || !fault.plugin->traits.command.empty())
-      return false;
+        spec.after != NemesisSpec::After::nothing)
+      return Omission{Omission::Cause::inapplicable, "not-around",
+                      "only faults that end without a trace are added to a timeline",
+                      "write it as a step"};
     const auto stops_nodes = [this](const Step& step) {
       const Vocabulary::Plugin* const plugin = plugin_of(step);
       return plugin != nullptr &&
              (plugin->traits.ended_by_start || plugin->traits.starts || plugin->traits.stops_later);
     };
-    if (!affects_processes(fault) || std::ranges::none_of(steps_, stops_nodes)) return true;
-    // Together with the timeline, it may take down a majority.
-    return find_named(nemesis.faults,
-                      fault.is_of_minority ? "cluster-power-loss" : "cluster-kill") != nullptr;
+    const std::string wider = fault.is_of_minority ? "cluster-power-loss" : "cluster-kill";
+    if (!traits.ended_by_start || std::ranges::none_of(steps_, stops_nodes) ||
+        find_named(nemesis.faults, wider) != nullptr)
+      return std::nullopt;
+    return Omission{
+        Omission::Cause::inapplicable, "not-around",
+        "the timeline already stops a node, and another crash could take down a majority",
+        "add `" + wider + (fault.is_of_minority ? "" : "s") + "` to `nemesis.tolerates`"};
   }
 
   // The index of the first of the waits and reads with which the timeline ends.
@@ -175,7 +201,7 @@ class Drawer {
   void add_tolerated(const Nemesis& nemesis) {
     std::vector<const NemesisFault*> faults;
     for (const NemesisFault& fault : nemesis.faults) {
-      if (is_allowed(fault, nemesis)) faults.push_back(&fault);
+      if (!why_not_added(fault, nemesis)) faults.push_back(&fault);
     }
     const std::size_t end = closing();
     std::size_t first = 0;

@@ -62,6 +62,8 @@ class Warp {
       if (changes_faults(steps_[n])) changes_.insert({starts_[n], end});
     }
     for (std::size_t n = 0; n < steps_.size(); ++n) protect(n);
+    // The cluster forms, and takes its first writes, before the first fault.
+    limit(0ns, changes_.empty() ? 0ns : *changes_.begin(), Freedom::longer);
     const Duration left = schedule.limits.virtual_time - instants_.rbegin()->first;
     growth_max_ = std::max<Duration>(left / 2 / std::ssize(instants_), 0ns);
     // A real program pays for each second, even if nothing happens.

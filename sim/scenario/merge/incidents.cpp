@@ -16,13 +16,17 @@ namespace rejoin::sim {
 
 namespace {
 
-void check_incident(const Entry& incident, Problems& problems) {
+void check_incident(const Entry& incident, const std::vector<std::string>& known,
+                    Problems& problems) {
   if (!is_label(incident.key)) {
     problems.add(incident.mark,
                  "the name of an incident must consist of letters, digits and `-`, not `" +
                      incident.key + "`");
   }
-  if (!incident.value.is_map()) {
+  if (incident.value.text == "false") {
+    problems.add(incident.mark, "there is no incident `" + incident.key + "` to remove",
+                 known_hint(incident.key, known));
+  } else if (!incident.value.is_map()) {
     problems.add(
         incident.value.mark,
         "the incident `" + incident.key + "` must be a map, not " + found(incident.value),
@@ -45,9 +49,9 @@ std::vector<std::string> incident_names(const Tree* incidents, Problems& problem
   std::vector<std::string> names;
   if (incidents == nullptr) return names;
   for (const Entry& each : incidents->entries) {
-    check_incident(each, problems);
-    names.push_back(each.key);
+    if (each.value.is_map()) names.push_back(each.key);
   }
+  for (const Entry& each : incidents->entries) check_incident(each, names, problems);
   const auto& all = incidents->entries;
   const auto other = std::ranges::find_if_not(all, is_of_checkup);
   if (other != all.end() && other->value.is_map() && std::ranges::any_of(all, is_of_checkup)) {
@@ -55,7 +59,7 @@ std::vector<std::string> incident_names(const Tree* incidents, Problems& problem
                  "the incident `" + other->key + "` is not part of the checkup, but others are",
                  "add `checkup: true` to it, or move it to a file without a checkup");
   }
-  if (names.empty()) {
+  if (all.empty()) {
     problems.add(incidents->mark,
                  "`incidents` takes a map with at least one name, not " + found(*incidents),
                  "as in `incidents: { wipe: { timeline: [...] } }`, or `incidents: standard`");

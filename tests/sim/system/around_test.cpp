@@ -97,6 +97,7 @@ TEST_CASE("a seed adds at most one fault, which ends in time for the last reads"
         CHECK(end_of(*extra) <= start_of(step_of(schedule, "look")) - 25s);
     }
     CHECK(added.size() >= 3);
+    CHECK(added.contains("pause") == (std::string(nemesis).find("pauses") != std::string::npos));
     // A second crash could take down a majority.
     CHECK_FALSE(added.contains("crash"));
   }
@@ -107,6 +108,32 @@ TEST_CASE(
   CHECK(failures(kOutage, {}, 1) == 0);
   CHECK(failures(kOutage, {{"sync.hinted-handoff.cap", "100"}}, 20) != 0);
   CHECK(failures(kOutage, {{"sync.merkle", "{}"}}, 20) == 0);
+}
+
+TEST_CASE("a seed in which the awaited event is gone is vacuous, and only that") {
+  Schedule schedule = schedule_in(kOutage, {}, 2);
+  schedule.timeline.push_back(
+      {"never",
+       trigger::When{.what = trigger::When::What::halted, .node = {}, .text = {}},
+       action::Wait{},
+       {}});
+  schedule.limits.patience = 5s;
+  schedule.check = {"acknowledged-writes-survive"};
+  CHECK(run(schedule).verdict == Verdict::vacuous);
+  schedule.expect.is_varied = false;
+  CHECK(run(schedule).verdict == Verdict::fail);
+}
+
+TEST_CASE("the first fault never comes earlier, and a node whose copies are read keeps its keys") {
+  for (std::uint64_t seed = 2; seed <= 40; ++seed) {
+    const Schedule schedule = schedule_in(
+        "format: 1\naround: true\ncluster: { replication: 2 }\ntimeline:\n  - { write: key-1 }\n"
+        "  - { label: away, at: 5s, crash: node-3, for: 1s }\n"
+        "  - { label: look, at: 9s, read: { keys: key-1, via: node-3, direct: true } }\n",
+        {}, seed);
+    CHECK(start_of(step_of(schedule, "away")) >= 5s);
+    CHECK(std::get<action::Operate>(step_of(schedule, "look").action).via == NodeId(3));
+  }
 }
 
 TEST_CASE("the event that a step waits for still comes") {

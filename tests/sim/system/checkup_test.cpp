@@ -101,6 +101,7 @@ TEST_CASE("the standard incidents and their variations are valid for any number 
 
 TEST_CASE("no incident or variation asks for more than the file tolerates") {
   const std::vector<Names> claims = {{"kills"},
+                                     {"power-loss"},
                                      {"partitions"},
                                      {"kills", "partitions"},
                                      {"power-loss", "splits"},

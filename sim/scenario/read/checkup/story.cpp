@@ -1,7 +1,6 @@
 #include "sim/scenario/read/checkup/story.hpp"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
 
@@ -168,10 +167,10 @@ class Fitter {
       // Stories leave the clients alone.
       if (fault == "client-pause" || fault == "lost-replies") continue;
       const Tree* const change = changes == nullptr ? nullptr : changes->find(fault);
-      const auto limits = [change](const char* key) { return change->find(key) != nullptr; };
+      const auto is_rate = [](const Entry& each) { return same_name(each.key, "every"); };
       if (change != nullptr &&
-          (!change->is_map() || std::ranges::any_of(std::array{"target", "groups", "for"}, limits)))
-        return omitted("not-tolerated", "`nemesis.faults` limits `" + fault + "`",
+          (!change->is_map() || !std::ranges::all_of(change->entries, is_rate)))
+        return omitted("not-tolerated", "`nemesis.faults` changes `" + fault + "`",
                        "remove that entry");
       if (find_named(nemesis_.faults, fault) == nullptr) {
         const TestRequest* const request = find_named(nemesis_.requests, fault);

@@ -3,8 +3,8 @@
 //
 // Invariants:
 // 1. A story is either omitted with a reason, or it becomes an ordinary timeline.
-// 2. It is omitted unless the nemesis has every class that it needs, with unchanged targets and
-//    lengths.
+// 2. It is omitted unless the nemesis has every class that it needs, and the file has
+//    changed no more than the rate of their faults.
 #pragma once
 
 #include <optional>

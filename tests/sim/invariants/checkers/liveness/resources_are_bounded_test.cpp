@@ -128,6 +128,11 @@ TEST_CASE("resources-are-bounded accepts a pool that fills, and ends the longer 
   CHECK(Observed().restarts(4, large).verdict() == "pass");
 }
 
+TEST_CASE("resources-are-bounded reports a leak that has run into the limit of its process") {
+  const auto capped = [](auto round, auto) { return std::min<std::int64_t>(200 * round, 1'000); };
+  CHECK(Observed().restarts(4, capped).verdict() == "descriptor-leak");
+}
+
 TEST_CASE("resources-are-bounded accepts descriptors that are closed during the rest") {
   const auto collected = [](auto round, auto rested) { return rested == 10 ? 0 : round; };
   CHECK(Observed().restarts(4, collected).verdict() == "pass");
