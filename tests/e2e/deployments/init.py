@@ -175,7 +175,8 @@ class Compose(InFolder):
             "after: 5s, write: { key: key-1, via: node-1 }, expect: ok", 
             "after: 2500ms, write: { keys: key-2..key-40, via: node-1 }, expect: ok", "crash: { target: nodes, of: machine }, for: 1s",
             "after: 5s, read: { keys: [key-1, key-40], via: node-1 }"), ["value", "not-found"])
-        self.rejoin(1, "fuzz", "scenario.yaml", "-x", "--no-shrink", "--set", "nemesis.rounds=1")
+        self.rejoin(1, "fuzz", "scenario.yaml", "-x", "--no-shrink", "--set", "incidents=(unset)",
+                    "--set", "nemesis.rounds=1")
         saved = "".join(each.read_text() for each in self.folder.glob("results/**/*.yaml"))
         self.assertRegex(saved, r"sha256:[0-9a-f]{64} the image \S*redis.tar")
         self.assertNotIn("private-name", saved + self.scenario())

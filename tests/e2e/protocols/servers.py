@@ -48,10 +48,10 @@ class Etcd(InitCase):
                   "--cert-file server.crt --key-file server.key --client-cert-auth --trusted-ca-file ca.crt",
                   *system(TLS, "proto=[" + ", ".join(f"{sources}/{each}" for each in protos) + "]"))
         self.check_scenario("grpc :2379 etcdserverpb.KV/Put", "KV/Range", "KV/DeleteRange", "output: /kvs/0/value")
-        self.rejoin(0, "fuzz", "scenario.yaml", "--runs", "10")
+        search = "fuzz", "scenario.yaml", "--runs", "10", "--set", "incidents=(unset)"
+        self.rejoin(0, *search)
         stale = 'read.request=grpc :2379 etcdserverpb.KV/Range {"key": {key}, "serializable": true}'
-        self.assertIn("Not linearizable", self.rejoin(1, "fuzz", "scenario.yaml", "--runs", "10", "-x", "--no-shrink",
-                                                      *system(stale)))
+        self.assertIn("Not linearizable", self.rejoin(1, *search, "-x", "--no-shrink", *system(stale)))
 
 
 class CommandLine(InitCase):

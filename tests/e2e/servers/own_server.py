@@ -85,7 +85,7 @@ class Waiting(Server):
                          f"extends: builtin:servers/{consistency}.yaml", "tolerates:", "\ncheck:"):
                 self.assertIn(line, text)
             self.assertNotIn("timeline:", text)
-            self.call(0, "fuzz", f"{consistency}/scenario.yaml", "--runs", 2, "--no-shrink")
+            self.call(0, "fuzz", f"{consistency}/scenario.yaml", "--seeds", "1..2", "--no-shrink")
         self.assertIn("needs --program", self.call(2, "init", "new", "--consistency", "eventual"))
 
 

@@ -13,8 +13,9 @@ from pathlib import Path
 
 from cases import DEFECTS, DESCRIPTIONS, DESIGNS, PROGRAM, Design, scenario, verdicts
 
-# A search for a defect stops at its first failure.
-SEEDS_FOR_A_DEFECT = 60
+# A search for a defect stops at its first failure, so it skips the checkup, which always runs to its end.
+# A quarter of the seeds have rounds, and the others vary the incidents.
+SEARCH_FOR_A_DEFECT = "--seeds=1..240"
 
 
 def call(rejoin, folder, *words):
@@ -35,7 +36,7 @@ def check_file(rejoin, folder, design, defect, keys, leaves=False):
     return f"expected {' or '.join(sorted(allowed))}, but got {report['runs'][0]}\n  {text}"
 
 
-def check_init(rejoin, folder, design, defect, seeds):
+def check_init(rejoin, folder, design, defect, extent=SEARCH_FOR_A_DEFECT):
     """Returns what is wrong with the file of `init` or with its search, or None."""
     words = ["init", "--consistency", "eventual", "--program", f"{PROGRAM} {design.traits()} {defect}"]
     if defect == "drain-hangs":
@@ -56,15 +57,14 @@ def check_init(rejoin, folder, design, defect, seeds):
         return f"`check` is wrong\n{active}"
     if defect and DEFECTS[defect] not in active:
         return None if DEFECTS[defect] in done.stdout else f"init does not mention the gap\n{done.stdout}"
-    runs = SEEDS_FOR_A_DEFECT if defect else seeds
-    search = call(rejoin, folder, "fuzz", file.name, "--runs", runs, "-x", "-j", 1, "--no-shrink")
+    search = call(rejoin, folder, "fuzz", file.name, extent, "-x", "-j", 1, "--no-shrink")
     return None if search.returncode == int(bool(defect)) else f"the search gave\n{search.stdout}"
 
 
 def whole_cross():
     for design in DESIGNS:
         for defect in "", *DEFECTS:
-            yield check_init, design, defect, 3
+            yield check_init, design, defect, SEARCH_FOR_A_DEFECT if defect else "--runs=3"
             for keys in DESCRIPTIONS:
                 yield check_file, design, defect, keys
         for keys in DESCRIPTIONS:
@@ -80,11 +80,11 @@ def sample():
         yield check_file, next(designs), next(defects), keys
     for design in Design(False, "local"), Design(True, "forward"):
         yield check_file, design, "claims-early", ("direct-read", "owners", "replication", "repaired")
-        yield check_init, design, "", 1
+        yield check_init, design, "", "--seeds=1..1"
     for design in DESIGNS:
         yield check_file, design, "no-repair-but-by-reads", ("owners", "replication")
     for defect in "no-repair", "refuses-overwrites", "no-cluster":
-        yield check_init, Design(False, "forward"), defect, 1
+        yield check_init, Design(False, "forward"), defect
 
 
 def main():
