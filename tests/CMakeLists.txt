@@ -306,6 +306,10 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
   rejoin_test("e2e/servers: failures that need a weaker file system than ext4" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/checkup_reports.py ${rejoin} Filesystems)
+  rejoin_test("e2e/servers: the checkup passes logkv, and finds two of its bugs" TIER extended
+    TARGETS rejoin PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/checkup.py ${rejoin})
+  rejoin_test("e2e/servers: correct servers pass the checkup and the seeds after it" TIER nightly
+    TARGETS rejoin PACKAGES ${go} nodejs@node COMMAND ${here}/e2e/servers/correct_servers.sh ${rejoin})
   rejoin_test("e2e/servers: lasting harm to external systems" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/lasting_harm.py ${rejoin})
   rejoin_test("e2e/servers: leaks and needless traffic" TIER extended TARGETS rejoin
