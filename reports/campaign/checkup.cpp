@@ -1,4 +1,5 @@
 #include "reports/campaign/checkup.hpp"
+#include "model/text/strings.hpp"
 
 #include <fmt/format.h>
 
@@ -52,8 +53,14 @@ std::string checkup_line(const CheckupResult& result, const CheckupLayout& layou
   painted.verbatim(words.word, 0, words.paint);
   std::string word = painted.take();
   word.pop_back();  // the line break
-  return "  " + checkup_words::padded_story(result, layout.story_width) + word +
-         (result.brief.empty() ? "" : "  " + as_one_line(result.brief)) + '\n';
+  const std::string story = "  " + checkup_words::padded_story(result, layout.story_width);
+  const std::string harm = as_one_line(result.brief);
+  if (harm.empty()) return story + word + '\n';
+  if (layout.width == 0 || display_width(story + words.word + "  " + harm) <= layout.width)
+    return story + word + "  " + harm + '\n';
+  Page below(layout.width, false);
+  below.paragraph(harm, 4, 4);
+  return story + word + '\n' + below.take();
 }
 
 std::string left_out_text(const CheckupRecord& checkup, bool is_verbose) {
@@ -106,14 +113,16 @@ void add_checkup(Page& page, const CheckupRecord& checkup, bool with_lines) {
   const auto& all = checkup.incidents;
   if (all.empty() || (!with_lines && std::ranges::none_of(all, has_details))) return;
   page.section(with_lines ? "Checkup" : "Details of the checkup");
-  CheckupLayout layout;
+  CheckupLayout layout{.width = page.width()};
   for (const CheckupResult& each : all) {
     if (each.outcome != left_out)
       layout.story_width = std::max(layout.story_width, display_width(each.story));
   }
   for (const CheckupResult& each : all) {
     const std::string line = with_lines ? checkup_line(each, layout) : "";
-    if (!line.empty()) page.verbatim(line.substr(2, line.size() - 3), 2);
+    for (const std::string& part : split_at(line, "\n")) {
+      if (!part.empty()) page.verbatim(part.substr(2), 2);
+    }
   }
   if (with_lines && std::ranges::any_of(all, has_details)) page.blank();
   for (const CheckupResult& each : all) {

@@ -12,9 +12,11 @@ namespace rejoin::reports {
 struct CheckupLayout {
   std::size_t story_width = 0;  // of the longest story
   bool colour = false;
+  std::size_t width = 0;  // of the page; 0: unlimited
 };
 
-// Returns the story and its result as one line. An incident that is left out has none.
+// Returns the story and its result as one line, or with the harm below it if that does not fit.
+// An incident that is left out has no line.
 [[nodiscard]] std::string checkup_line(const CheckupResult& result, const CheckupLayout& layout);
 // Returns the sentence that counts the incidents that are left out, if there are any.
 [[nodiscard]] std::string left_out_text(const CheckupRecord& checkup, bool is_verbose);

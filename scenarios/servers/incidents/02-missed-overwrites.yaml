@@ -1,6 +1,6 @@
 # Nobody notices the outage, and the node has the same keys as before.
 format: 1
-about: a node is down for a moment, and misses overwrites
+about: a node briefly misses overwrites
 checkup: { needs: [kills], nodes: 2 }
 timeline:
   - { label: T0, write: key-1..key-12 }

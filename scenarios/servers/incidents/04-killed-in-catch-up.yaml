@@ -1,6 +1,6 @@
 # The node must not take a partial repair for a complete one.
 format: 1
-about: a node is killed again while it catches up
+about: a node is killed while it catches up
 checkup: { needs: [kills], nodes: 2 }
 timeline:
   - { label: T0, write: key-1..key-6 }

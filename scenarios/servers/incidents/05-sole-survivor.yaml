@@ -1,6 +1,6 @@
 # The node that was repaired becomes a source of repair, and has to hold its share alone.
 format: 1
-about: after a node has caught up, the others go down in turn
+about: a node catches up, then the others fail
 checkup: { needs: [kills], nodes: 2 }
 timeline:
   - { label: T0, write: key-1..key-6 }

@@ -1,7 +1,7 @@
 # No other replica can hide what the node loses, or tell it what it has missed.
 # The large writes may start a compaction, during which the small ones go on.
 format: 1
-about: a node that is cut off takes writes and restarts
+about: a lone node takes writes and restarts
 checkup: { needs: [kills, partitions], nodes: 2 }
 timeline:
   - { label: T0, write: key-1..key-8 }

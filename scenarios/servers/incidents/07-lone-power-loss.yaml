@@ -1,6 +1,6 @@
 # A write that the node acknowledges alone has to be on its disk.
 format: 1
-about: a node that is cut off takes writes and loses power
+about: a lone node takes writes and loses power
 checkup: { needs: [power-loss, partitions], nodes: 2 }
 timeline:
   - { label: T0, write: key-1..key-6 }

@@ -1,6 +1,6 @@
 # The remaining node still remembers how far it had read from peers that have since compacted their logs.
 format: 1
-about: all nodes but one restart, and that one misses writes
+about: all nodes but one restart
 checkup: { needs: [cluster-kills, partitions], nodes: 3 }
 timeline:
   - { label: T0, write: key-1..key-6 }

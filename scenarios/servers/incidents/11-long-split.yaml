@@ -1,6 +1,6 @@
 # The sides may have forgotten each other by the heal. The later of two writes has to win.
 format: 1
-about: a split with writes on both sides lasts for over a minute
+about: both sides of a long split take writes
 checkup: { needs: [splits], nodes: 2 }
 timeline:
   - { label: T0, write: key-1..key-4 }

@@ -1,6 +1,6 @@
 # One of them may be a leader, which wakes up with requests in its queue after another has taken over.
 format: 1
-about: each node is paused in turn during writes
+about: each node in turn is paused during writes
 checkup: { needs: [pauses, no-leader] }
 timeline:
   - { label: T0, write: key-1..key-3 }

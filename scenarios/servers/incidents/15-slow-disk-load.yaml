@@ -1,6 +1,6 @@
 # Slow syncs make writes overlap with each other, and with background work.
 format: 1
-about: clients compete for a few keys while the disks are slow
+about: clients compete while the disks are slow
 checkup: { needs: [slow-disks] }
 timeline:
   - { label: T0, write: key-1..key-4 }

@@ -1,6 +1,6 @@
 # A value may exceed a limit of the repair, or of the code that reads the log.
 format: 1
-about: a node misses large values, and restarts with them
+about: a node misses large values
 checkup: { needs: [kills, large-values] }
 timeline:
   - { label: T0, write: key-1..key-3 }

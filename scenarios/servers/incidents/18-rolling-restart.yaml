@@ -1,6 +1,6 @@
 # A graceful stop has to keep the writes that are under way.
 format: 1
-about: the nodes are restarted one by one during writes
+about: the nodes restart one by one under load
 checkup: { needs: [stops] }
 timeline:
   - { label: T0, write: key-1..key-3 }

@@ -1,6 +1,6 @@
 # The others have claimed to be repaired, and now gain keys that they lack.
 format: 1
-about: a node leaves after the others have restarted
+about: a node leaves after the others restart
 checkup: { needs: [scale-in, kills], nodes: 3 }
 timeline:
   - { label: T0, write: key-1..key-24 }

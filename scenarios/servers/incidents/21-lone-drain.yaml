@@ -1,6 +1,6 @@
 # The node may wait or refuse until the heal. It must not exit successfully with the only copy of a write.
 format: 1
-about: a node that is cut off takes writes and is drained
+about: a lone node takes writes and is drained
 checkup: { needs: [scale-in, partitions, leave], nodes: 3 }
 timeline:
   - { label: T0, write: key-1..key-3 }

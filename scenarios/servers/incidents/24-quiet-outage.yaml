@@ -1,6 +1,6 @@
 # The others must not flood it with retries, and repair has to come to an end.
 format: 1
-about: a node is down while nothing else happens
+about: a node is down in an idle cluster
 checkup: { needs: [kills], nodes: 2 }
 timeline:
   - { label: T0, write: key-1..key-12 }

@@ -51,7 +51,7 @@ void report_checkup(sim::FuzzOptions& options, const FuzzCommand& command, const
     return checkup_lines::command_of(incident, job, command.selection);
   };
   const bool is_aside = outputs.takes_standard_output();
-  reports::CheckupLayout layout{.colour = !is_aside && wants_colour()};
+  reports::CheckupLayout layout{.colour = !is_aside && wants_colour(), .width = report_width()};
   for (const sim::CheckupIncident& each : job.scenario.checkup()) {
     if (!each.omission)
       layout.story_width = std::max(layout.story_width, reports::display_width(each.story));

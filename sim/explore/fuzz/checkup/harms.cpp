@@ -24,7 +24,7 @@ constexpr Harm kHarms[] = {
     {"acknowledgements-durable", "a write is acknowledged before it is durable"},
     {"admissions-justified", "a replica that is behind counts as in sync"},
     {"answers-are-well-formed", "an answer is malformed"},
-    {"answers-name-their-writes", "a read returns a value that was not written so"},
+    {"answers-name-their-writes", "a read returns a value that nobody wrote"},
     {"applied-exactly-once", "a request takes effect twice"},
     {"assertions-hold", "an assertion of the program fails"},
     {"balances-add-up", "the balances do not add up"},
