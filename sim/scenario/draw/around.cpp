@@ -295,6 +295,7 @@ class Drawer {
       if (plugin != nullptr && plugin->ends && std::ranges::count(accepted, plugin->name) == 0)
         accepted.push_back(plugin->name);
     }
+    std::ranges::stable_sort(accepted);
   }
 
   ReadContext& in_;

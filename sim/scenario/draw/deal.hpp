@@ -2,6 +2,7 @@
 // variations of its incidents.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -27,8 +28,10 @@ struct DealtSeed {
   if (deck.stories == 0) return {std::nullopt, std::move(variation)};
   if (deck.has_own && index % kCycle == 0) {
     // The rounds deal their faults over consecutive numbers.
-    if (variation.picks == variation.strikes) variation.picks = index / kCycle + 1;
-    variation.strikes = index / kCycle + 1;
+    const std::uint64_t number = index / kCycle + 1;
+    if (variation.picks == variation.strikes) variation.picks = number;
+    std::ranges::replace(variation.swarms, index + 1, number);
+    variation.strikes = number;
     return {std::nullopt, std::move(variation)};
   }
   if (deck.has_own && variation.strikes == deck.file_seed)

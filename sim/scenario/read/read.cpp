@@ -300,7 +300,9 @@ const Form<Schedule> kFileForm = {
          "In an incident: `rejoin fuzz` runs it before the seeds, and its steps are fitted to the "
          "cluster"},
         "incidents:\n"
-        "  outage: { checkup: true, timeline: [{ write: key-1 }, { crash: last-node, for: 5s }] }"),
+        "  outage:\n"
+        "    checkup: true\n"
+        "    timeline: [{ write: key-1 }, { crash: last-node, for: 5s }]"),
     with_example({"around", "flag",
                   "Each seed but the first varies the timeline, as with `rejoin fuzz --around` "
                   "(default: false)",

@@ -20,7 +20,7 @@ TEST_CASE("an unknown key of the file itself is") {
         R"(t.yaml:2:1: error: unknown key `membrship` in a scenario
   2 | membrship: {}
     | ^
-  hint: did you mean `membership`? expected one of: about, candidates, check, client, cluster, conditions, conflict, coordinator, disk, expect, extends, features, fetch, fifo, format, found, goal, host, incident, incidents, knobs, limits, measure, membership, name, nemesis, network, preload, profile, published, raft, read-fence, replicate, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
+  hint: did you mean `membership`? expected one of: about, around, candidates, check, checkup, client, cluster, conditions, conflict, coordinator, disk, expect, extends, features, fetch, fifo, format, found, goal, host, incident, incidents, knobs, limits, measure, membership, name, nemesis, network, preload, profile, published, raft, read-fence, replicate, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
 )");
 }
 

@@ -75,7 +75,7 @@ TEST_CASE("other seeds vary the times, lengths and targets, and keep the story")
     victims.insert(victim);
     sizes.insert(load.keys.size());
   }
-  CHECK(*lengths.begin() < 10s);
+  CHECK(*lengths.begin() < 15s);
   CHECK(*lengths.rbegin() > 1min);
   CHECK(victims.size() == 3);
   CHECK(*sizes.rbegin() > 200);

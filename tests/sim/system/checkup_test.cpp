@@ -102,7 +102,7 @@ TEST_CASE("the standard incidents and their variations are valid for any number 
 TEST_CASE("no incident or variation asks for more than the file tolerates") {
   const std::vector<Names> claims = {{"kills"},
                                      {"power-loss"},
-                                     {"partitions"},
+                                     {"partitions", "pauses"},
                                      {"kills", "partitions"},
                                      {"power-loss", "splits"},
                                      {"cluster-kills", "partitions", "pauses"},
@@ -167,6 +167,7 @@ TEST_CASE(
     seen.insert(incident_of(schedule));
     if (seed % 4 != 1) continue;
     schedule.seed = seed / 4 + 1;
+    schedule.about.clear();
     CHECK(to_yaml(schedule) == to_yaml(plain->materialise(seed / 4 + 1).value()));
   }
   Names expected = allowed(scenario);

@@ -276,7 +276,8 @@ class ResourcesAreBounded final : public Invariant {
     {.example = "cluster: { system: { program: ./server } }\n"
                 "timeline:\n"
                 "  - { at: 10s, crash: node-3, for: 30s }\n"
-                "check: [resources-are-bounded: { traffic-factor: 10, resends-per-minute: 20 }]",
+                "check:\n"
+                "  - resources-are-bounded: { traffic-factor: 10, resends-per-minute: 20 }",
      .blind_spot = "leaks of memory or goroutines, needless messages while clients are active, or "
                    "values that are compressed or encrypted",
      .rank = Rank::core},

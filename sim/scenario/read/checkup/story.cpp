@@ -395,6 +395,7 @@ void complete_story(Schedule& schedule) {
     if (is_checked(name) && std::ranges::count(schedule.expect.vacuous, name) == 0)
       schedule.expect.vacuous.emplace_back(name);
   }
+  std::ranges::stable_sort(schedule.expect.vacuous);
   if (is_checked("acknowledged-writes-survive") && !is_checked("linearizable") &&
       !is_checked("last-reads-answered"))
     return;

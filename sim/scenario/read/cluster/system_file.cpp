@@ -5,6 +5,10 @@
 #include <utility>
 
 #include "model/params.hpp"
+#include "sim/scenario/merge/load.hpp"
+#include "sim/scenario/parse/builtin.hpp"
+#include "sim/scenario/parse/on_disk.hpp"
+#include "sim/scenario/parse/yaml.hpp"
 #include "sim/scenario/read/fields.hpp"
 
 namespace rejoin::sim {
@@ -116,6 +120,35 @@ void await_notice_instead_of_removal(Tree& file, Problems& problems) {
     system_file::fire_after(step, *notice + delay);
     system_file::await_clients(timeline->items, i - 1, *notice);
   }
+}
+
+std::vector<Override> use_system_file(Tree& file, std::vector<Override> overrides,
+                                      const Vocabulary& vocabulary, std::vector<std::string>& files,
+                                      Problems& problems) {
+  const Tree* const cluster = file.find("cluster");
+  const Tree* const own = cluster == nullptr ? nullptr : cluster->find("system");
+  Tree name = own == nullptr ? Tree{} : *own;
+  const auto folder_of = [](const Mark& mark) { return mark.source ? mark.source->file : ""; };
+  std::string path = file_beside(folder_of(name.mark), name.text);
+  for (const Override& each : overrides) {
+    if (!same_name(each.path, "cluster.system")) continue;
+    const Mark flag{std::make_shared<const Source>(Source{"--system " + each.value, {}})};
+    name = make_scalar(each.value, flag);
+    // A flag is relative to the working directory, and a candidate to its file.
+    Problems absent;
+    path = read_file(each.value, flag, absent) || is_builtin(folder_of(file.mark))
+               ? each.value
+               : file_beside(folder_of(file.mark), each.value);
+  }
+  if (!is_system_file(name.text)) return overrides;
+  std::erase_if(overrides,
+                [](const Override& each) { return same_name(each.path, "cluster.system"); });
+  const std::optional<std::string> text = read_file(path, name.mark, problems);
+  if (!text) return overrides;
+  LoadedFile other = load_file(path, *text, vocabulary, {.is_base = true}, problems);
+  if (other.tree) adopt_system(file, *other.tree, name, problems);
+  files = std::move(other.files);
+  return overrides;
 }
 
 }  // namespace rejoin::sim

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "sim/scenario/parse/tree.hpp"
+#include "sim/scenario/vocabulary.hpp"
 
 namespace rejoin::sim {
 
@@ -21,5 +22,12 @@ void adopt_system(Tree& file, const Tree& other, const Tree& name, Problems& pro
 // `notices-after`. The outage grows by the time that the clients then need, because repair is
 // measured only in a pause of the load.
 void await_notice_instead_of_removal(Tree& file, Problems& problems);
+
+// Applies `cluster.system: FILE`, of the file or of an override, and adds the files that it has
+// read to `files`. Returns the other overrides.
+[[nodiscard]] std::vector<Override> use_system_file(Tree& file, std::vector<Override> overrides,
+                                                    const Vocabulary& vocabulary,
+                                                    std::vector<std::string>& files,
+                                                    Problems& problems);
 
 }  // namespace rejoin::sim
