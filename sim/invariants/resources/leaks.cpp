@@ -206,7 +206,7 @@ void suspect_outages(const ResourceUsage& usage, const ResourceLimits& limits,
       worst = &outage;
     }
   }
-  if (!fastest) return;
+  if (!fastest || worst == nullptr) return;
   const Duration each = std::clamp<Duration>(*fastest, 1us, 10s);
   const Duration round = std::clamp<Duration>(
       std::chrono::ceil<std::chrono::seconds>(each * (kGrowthWanted / kRoundsMin)), 1s, 10s);

@@ -64,7 +64,8 @@ void add_file(const std::string& file, const std::string& text, LoadOptions opti
   }
   trees.push_back(migrate(*std::move(tree), file, options.is_base, out.notes, problems));
   const Tree* const extends = trees.back().find("extends");
-  const auto base = extends == nullptr ? std::nullopt : base_of(out.files, *extends, problems);
+  if (extends == nullptr) return;
+  const auto base = base_of(out.files, *extends, problems);
   options.is_base = true;
   if (const auto next = base ? read_file(*base, extends->mark, problems) : std::nullopt)
     add_file(*base, *next, options, trees, out, problems);
