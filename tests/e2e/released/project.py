@@ -53,7 +53,7 @@ class Project(unittest.TestCase):
         report = self.report(1, "run", *words)
         self.assertEqual(sorted({f"{each['invariant']}: {each['code']}" for each in report["violations"]}),
                          expected["violations"])
-        if "digest" in expected and report["simulation_version"] in (19, 20, 21):
+        if "digest" in expected and report["simulation_version"] in (19, 20, 21, 22):
             self.assertEqual(report["runs"][0]["digest"], expected["digest"])
 
     def test_the_failures_of_each_kind_of_system_still_fail(self):
