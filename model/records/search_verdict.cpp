@@ -80,9 +80,7 @@ SearchConclusion decide_search(const SearchFindings& search) {
                  " did not run"}};
   }
   if (search.ran + search.incidents_ran == 0 && !search.stopped.empty()) {
-    return {search.is_interrupted  ? interrupted
-            : search.has_undecided ? unknown
-                                   : fail,
+    return {search.is_interrupted ? interrupted : unknown,
             {"no-result",
              "the search stopped before any " + search.unit + " had a result: " + search.stopped}};
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,9 @@ struct CampaignTextOptions {
 [[nodiscard]] std::string campaign_github(const std::vector<CampaignRecord>& records);
 // Markdown, for the summary of a GitHub Actions step.
 [[nodiscard]] std::string campaign_markdown(const std::vector<CampaignRecord>& records);
+
+// `250 seeds/s`, or `3.3 s/seed` for less than one a second. Both numbers must be positive.
+[[nodiscard]] std::string speed_text(std::uint64_t count, double seconds, const std::string& unit);
 
 // Says that the invariant had nothing to check in any seed, and why if that is known.
 [[nodiscard]] std::string never_judged_text(const CampaignRecord& record,

@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <cmath>
-
+#include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/terminal/page.hpp"
 
@@ -36,20 +35,19 @@ void add_campaigns(Page& page, const ProjectHistory& history) {
                {"seeds run", Align::right},
                {"failed", Align::right},
                {"share", Align::right},
-               {"seeds/s", Align::right}}};
+               {"speed", Align::right}}};
   for (const PastCampaign& each : history.campaigns) {
-    const double rate = per_second(each);
     const double share =
         each.ran == 0 ? 0 : 100 * static_cast<double>(each.failed) / static_cast<double>(each.ran);
-    table.rows.push_back({{std::to_string(each.id)},
-                          {each.started},
-                          {each.commit.empty() ? "-" : each.commit},
-                          {each.state, each.state == "killed" ? Paint::warn : Paint::plain},
-                          {grouped(each.ran)},
-                          {grouped(each.failed), each.failed == 0 ? Paint::plain : Paint::bad},
-                          {fmt::format("{:.3g}%", share)},
-                          {rate < 10 ? fmt::format("{:.1f}", rate)
-                                     : grouped(static_cast<std::uint64_t>(std::round(rate)))}});
+    table.rows.push_back(
+        {{std::to_string(each.id)},
+         {each.started},
+         {each.commit.empty() ? "-" : each.commit},
+         {each.state, each.state == "killed" ? Paint::warn : Paint::plain},
+         {grouped(each.ran)},
+         {grouped(each.failed), each.failed == 0 ? Paint::plain : Paint::bad},
+         {fmt::format("{:.3g}%", share)},
+         {per_second(each) == 0 ? "-" : speed_text(each.ran, each.seconds, "seed")}});
   }
   page.table(table);
   for (const PastCampaign& each : history.campaigns) {

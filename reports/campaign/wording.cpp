@@ -153,7 +153,7 @@ std::string outcome_name(ReplayedFailure::Outcome outcome) {
 }
 
 bool has_speed(const CampaignRecord& record) {
-  return record.seconds > 0 && (record.ran != 0 || checkup_totals(record.checkup).empty());
+  return record.seconds > 0 && record.ran != 0;
 }
 
 std::string result_text(const CampaignRecord& record) {
@@ -172,8 +172,7 @@ std::string result_text(const CampaignRecord& record) {
     out += fmt::format("; {} of {} seeds left over from a killed campaign failed",
                        grouped(record.left_failed), grouped(record.left_ran));
   }
-  const double rate = per_second(record);
-  return has_speed(record) ? fmt::format("{}, {:.{}f} seeds/s", out, rate, rate < 10 ? 1 : 0) : out;
+  return has_speed(record) ? out + ", " + speed_text(record.ran, record.seconds, "seed") : out;
 }
 
 Texts regression_texts(const CampaignRecord& record) {
@@ -262,4 +261,12 @@ std::string command_for(const std::string& verb, const std::string& file) {
 }
 
 }  // namespace campaign_report
+
+std::string speed_text(std::uint64_t count, double seconds, const std::string& unit) {
+  const double rate = static_cast<double>(count) / seconds;
+  const double shown = rate < 1 ? 1 / rate : rate;
+  const std::string number = fmt::format("{:.{}f}", shown, shown < 10 ? 1 : 0);
+  return rate < 1 ? number + " s/" + unit : number + " " + unit + "s/s";
+}
+
 }  // namespace rejoin::reports

@@ -42,7 +42,7 @@ struct Problem {
 [[nodiscard]] std::string outcome_name(ReplayedFailure::Outcome outcome);
 // `seeds 1..2000: 4 of 2,000 seeds failed, 1,050 proved nothing, 250 seeds/s`.
 [[nodiscard]] std::string result_text(const CampaignRecord& record);
-// Whether result_text ends with the seeds per second.
+// Whether result_text ends with the speed.
 [[nodiscard]] bool has_speed(const CampaignRecord& record);
 [[nodiscard]] Texts regression_texts(const CampaignRecord& record);
 [[nodiscard]] std::string unreached_text(const Unreached& unreached);

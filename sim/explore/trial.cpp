@@ -466,9 +466,13 @@ Trial trial_of(std::uint64_t seed, const Workers::Answer& answer) {
 
 std::optional<Workers::Answer> ask(Workers& workers, Bytes task) {
   CHECK_THAT(workers.open() == 0);
+  if (workers.gives_up()) return std::nullopt;
   workers.submit(0, std::move(task));
   while (!workers.failed()) {
-    if (auto answer = workers.next(std::chrono::seconds(1))) return answer;
+    if (auto answer = workers.next(kTick)) return answer;
+    if (!workers.gives_up()) continue;
+    workers.abandon();
+    break;
   }
   return std::nullopt;
 }

@@ -152,7 +152,8 @@ using Portray = std::function<Portrait(const Schedule&, const Signature&)>;
 // What a worker answered to that task.
 [[nodiscard]] Trial trial_of(std::uint64_t seed, const Workers::Answer& answer);
 
-// Asked of workers with nothing open; each waits for the answer. None: no process can be made.
+// Asked of workers with nothing open; each waits for the answer. None: no process can be made,
+// or they give up (Workers::give_up_when).
 [[nodiscard]] std::optional<Workers::Answer> ask(Workers& workers, Bytes task);
 // What the seed draws. The error says why there is no schedule that can be run: `died` when drawing
 // it took the worker along.

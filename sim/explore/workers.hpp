@@ -22,6 +22,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "model/bytes.hpp"
@@ -77,6 +78,10 @@ class Workers {
   [[nodiscard]] std::optional<Answer> next(std::chrono::milliseconds wait);
   // Forgets what has not begun, and kills what has.
   void abandon();
+  // Makes `ask` (trial.hpp) abandon its task, or not begin it, when `stop` returns true. That is
+  // called several times a second. With an empty function, `ask` waits for every answer.
+  void give_up_when(std::function<bool()> stop) { stop_ = std::move(stop); }
+  [[nodiscard]] bool gives_up() const { return stop_ && stop_(); }
   // Processes that could not be made; then nothing works.
   [[nodiscard]] bool failed() const { return failed_; }
   // How many tasks have died for lack of memory, in all workers that this process ever had.
@@ -102,6 +107,7 @@ class Workers {
 
   WorkerOptions options_;
   Work work_;
+  std::function<bool()> stop_;
   std::vector<Worker> workers_;
   std::deque<Waiting> waiting_;
   std::size_t open_ = 0;

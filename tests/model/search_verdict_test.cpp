@@ -38,6 +38,12 @@ TEST_CASE("a search passes only without any objection, and a failure outranks al
   }
 }
 
+TEST_CASE("a search whose time ended before any run did neither passes nor fails") {
+  const SearchConclusion conclusion = decide_search({.stopped = "reached the time limit"});
+  CHECK(conclusion.verdict == SearchVerdict::unknown);
+  CHECK(conclusion.reason.code == "no-result");
+}
+
 TEST_CASE("only a whole checkup with a passed incident can stand in for the seeds") {
   using enum SearchVerdict;
   SearchFindings search{

@@ -8,6 +8,7 @@
 #include "model/text/strings.hpp"
 #include "sim/app/cli/args.hpp"
 #include "sim/app/cli/completion.hpp"
+#include "sim/app/cli/heartbeat.hpp"
 #include "sim/app/help/help.hpp"
 
 namespace rejoin::app {
@@ -157,7 +158,14 @@ tl::expected<Action, std::string> parse_command_line(const Words& words) {
   if (!FlagParser(args).parse()) return printing(command_help(*command));
   Action action = args.error().empty() ? command->read(args) : nullptr;
   if (!args.error().empty()) return tl::unexpected(args.error());
-  return action;
+  if (command->activity.empty()) return action;
+  const auto interval = heartbeat_interval();
+  if (!interval) return tl::unexpected(interval.error());
+  if (interval->count() == 0) return action;
+  return [command, action = std::move(action), interval = *interval] {
+    const Heartbeat heartbeat(command->activity, interval);
+    return action();
+  };
 }
 
 }  // namespace rejoin::app

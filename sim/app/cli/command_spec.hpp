@@ -110,6 +110,8 @@ struct CommandSpec {
   Flags (*flags)() = [] { return Flags{}; };
   // Reports bad input to `args`, in which case the Action is discarded.
   Action (*read)(Args& args) = nullptr;
+  // For the Heartbeat of a command that may take long, such as `checking the history`.
+  std::string_view activity{};
 
   // `rejoin run FILE... [FLAGS]`
   [[nodiscard]] std::string synopsis() const;

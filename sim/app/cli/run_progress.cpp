@@ -8,11 +8,10 @@
 
 namespace rejoin::app {
 
-RunProgress::RunProgress(bool is_tracing)
-    : line_(is_tracing ? ProgressLine::Style::lines : ProgressLine::Style::always),
-      process_(::getpid()),
-      began_(progress_seconds()),
-      shown_(began_) {}
+RunProgress::RunProgress(const std::string& run, bool is_tracing)
+    : line_(!is_tracing), process_(::getpid()), began_(progress_seconds()), shown_(began_) {
+  line_.describe("running " + run);
+}
 
 void RunProgress::on_sample(const sim::ActivitySample& sample) {
   if (::getpid() != process_) return;

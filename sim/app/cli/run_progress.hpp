@@ -14,8 +14,8 @@ namespace rejoin::app {
 // For the runs of this thread while it lives. A run that ends within a second shows nothing.
 class RunProgress final : public sim::ActivityObserver {
  public:
-  // `is_tracing`: events are printed meanwhile, so no line can be overwritten.
-  explicit RunProgress(bool is_tracing);
+  // `run` names it. `is_tracing`: events are printed meanwhile, so no line can be overwritten.
+  RunProgress(const std::string& run, bool is_tracing);
 
  private:
   void on_sample(const sim::ActivitySample& sample) override;

@@ -13,7 +13,9 @@
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/utf8.hpp"
+#include "reports/campaign/campaign.hpp"
 #include "reports/terminal/screen.hpp"
+#include "sim/app/cli/heartbeat.hpp"
 #include "sim/app/commit.hpp"
 #include "sim/app/guard.hpp"
 
@@ -34,11 +36,6 @@ extern "C" void on_interrupt(int signal) {
   std::raise(signal);
 }
 
-std::string clock_text(double seconds) {
-  const auto whole = static_cast<std::uint64_t>(std::max(0.0, seconds));
-  return fmt::format("{}:{:02}", whole / 60, whole % 60);
-}
-
 // Of the terminal as it is now: windows are resized.
 std::size_t width_of(int file) {
   constexpr std::size_t kUsual = 80;
@@ -49,7 +46,9 @@ std::size_t width_of(int file) {
 
 // Negative if it cannot be estimated.
 double seconds_left(const sim::FuzzProgress& progress) {
-  const double limit = progress.seconds_max == 0 ? -1 : progress.seconds_max - progress.seconds;
+  const double limit =
+      progress.seconds_max == 0 ? -1 : std::max(0.0, progress.seconds_max - progress.seconds);
+  if (progress.awaited_seed) return limit;
   if (progress.seconds <= 0.2 || progress.done == 0 || progress.all <= progress.done) return limit;
   const double rate = static_cast<double>(progress.done) / progress.seconds;
   const double rest = static_cast<double>(progress.all - progress.done) / rate;
@@ -74,13 +73,20 @@ bool is_interrupted() {
   return interrupted_at >= 0;
 }
 
+std::string clock_text(double seconds) {
+  const auto whole = static_cast<std::uint64_t>(std::max(0.0, seconds));
+  return fmt::format("{}:{:02}", whole / 60, whole % 60);
+}
+
 std::string progress_text(const sim::FuzzProgress& progress) {
   std::string line = progress.doing + ": " + grouped(progress.done);
   if (progress.all != 0) line += " of " + grouped(progress.all);
   if (progress.all == 0) line += progress.done == 1 ? " run" : " runs";
   if (progress.seconds > 0.2 && progress.done != 0 && progress.all != 0) {
-    line += fmt::format(", {:.0f}/s", static_cast<double>(progress.done) / progress.seconds);
+    line += ", " + reports::speed_text(progress.done, progress.seconds, progress.unit);
   }
+  if (progress.awaited_seed)
+    line += fmt::format(", waiting for seed {}, which may hang", *progress.awaited_seed);
   const double left = seconds_left(progress);
   if (left >= 0) line += ", " + clock_text(left) + " left";
   if (progress.behind != 0) line += fmt::format(", {} more to shrink", progress.behind);
@@ -118,17 +124,15 @@ double progress_seconds() {
   return static_cast<double>(now.tv_sec) + static_cast<double>(now.tv_nsec) / 1e9;
 }
 
-ProgressLine::ProgressLine(Style style)
-    : on_(style != Style::lines && ::isatty(STDERR_FILENO) == 1),
-      prints_lines_(style != Style::terminal && !on_),
-      printed_(progress_seconds()) {}
+ProgressLine::ProgressLine(bool may_draw) : on_(may_draw && ::isatty(STDERR_FILENO) == 1) {}
+
+void ProgressLine::describe(std::string_view line) {
+  clear();
+  Heartbeat::set_status(line);
+}
 
 void ProgressLine::show(std::string line) {
-  constexpr double kSecondsBetweenLines = 15;
-  if (prints_lines_ && progress_seconds() >= printed_ + kSecondsBetweenLines) {
-    printed_ = progress_seconds();
-    std::fprintf(stderr, "%s\n", escape_line(line).c_str());
-  }
+  Heartbeat::set_status(line, on_);
   if (!on_) return;
   // The last column stays free: a terminal may wrap a line that fills it.
   const std::size_t width = std::max<std::size_t>(width_of(STDERR_FILENO), 20) - 1;
@@ -150,6 +154,7 @@ void ProgressLine::show_search(const sim::FuzzProgress& progress) {
 }
 
 void ProgressLine::clear() {
+  Heartbeat::set_status({});
   if (shown_) std::fputs("\r\033[K", stderr);
   shown_ = false;
 }

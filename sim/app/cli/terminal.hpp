@@ -22,7 +22,10 @@ class Interruptible {
 };
 [[nodiscard]] bool is_interrupted();
 
-// `seeds: 1,200 of 10,000, 240/s, 0:36 left, no-stale-read x3`.
+// `2:05`.
+[[nodiscard]] std::string clock_text(double seconds);
+
+// `seeds: 1,200 of 10,000, 240 seeds/s, 0:36 left, no-stale-read x3`.
 [[nodiscard]] std::string progress_text(const sim::FuzzProgress& progress);
 
 // Whether the search has run long enough to tell that it will take at least half a minute.
@@ -37,28 +40,25 @@ class Interruptible {
 // Real seconds since some point in the past. For progress alone: it works in the midst of a run.
 [[nodiscard]] double progress_seconds();
 
-// One line on standard error that is written over again, if that is a terminal.
+// Says how far the work is. On a terminal, that is one line on standard error, which is written
+// over again. Elsewhere, the Heartbeat prints the latest text now and then.
 class ProgressLine {
  public:
-  enum class Style : std::uint8_t {
-    terminal,  // nothing is shown elsewhere
-    always,    // elsewhere, a new line every 15 seconds
-    lines,     // such lines on a terminal, too
-  };
-  explicit ProgressLine(Style style = Style::terminal);
+  // `may_draw` false: other lines are printed meanwhile, so a terminal gets only the Heartbeat's.
+  explicit ProgressLine(bool may_draw = true);
   ~ProgressLine() { clear(); }
   ProgressLine(const ProgressLine&) = delete;
   ProgressLine& operator=(const ProgressLine&) = delete;
 
   void show(std::string line);
+  // Names work that cannot report its progress. Only the Heartbeat shows that, if it takes long.
+  void describe(std::string_view line);
   // A quick build also recommends `./dev install`, once in a process, if the search is long.
   void show_search(const sim::FuzzProgress& progress);
   void clear();
 
  private:
   bool on_;
-  bool prints_lines_;
-  double printed_;  // when
   bool shown_ = false;
 };
 

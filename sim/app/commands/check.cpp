@@ -237,7 +237,8 @@ const bool kRegistered = Commands::add(
                 "A history is invalid or cannot be read, or your checker gave no verdict."}},
      .paths = {{"results/check/TIME/", kResultsPath.what}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "checking the history"});
 
 }  // namespace
 }  // namespace rejoin::app::check_command

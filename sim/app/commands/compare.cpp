@@ -126,8 +126,7 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
   sources.resume(finished);
   sim::CompareOptions options = options_of(plan, command);
   options.finished = &finished;
-  ProgressLine progress(plan.forecast.empty() ? ProgressLine::Style::terminal
-                                              : ProgressLine::Style::always);
+  ProgressLine progress;
   options.on_progress = [&, saved = progress_seconds()](const sim::CompareProgress& now) mutable {
     const std::string doing = now.is_full_size  ? "runs at full size"
                               : now.has_hazards ? "runs of hazards"
@@ -460,7 +459,8 @@ const bool kRegistered = Commands::add(
                {"results/unfinished/", "The runs of comparisons that can be resumed."},
                {"results/baselines/SCENARIO/NAME.json", "The results of `--save-baseline NAME`."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "comparing"});
 
 }  // namespace
 }  // namespace rejoin::app::compare_command

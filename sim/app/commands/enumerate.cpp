@@ -122,9 +122,12 @@ ExitStatus execute(const EnumerateCommand& command) {
   ProgressLine line;
   sim::FuzzOptions options = search_options(search, job);
   options.on_progress = [&line](const sim::FuzzProgress& now) { line.show_search(now); };
-  auto origin = sim::origin_of(schedule, command.bounds, options);
+  const sim::TimeLimit counting(search.time_max);
+  line.describe("counting");
+  auto origin = sim::origin_of(schedule, command.bounds, options, counting);
   if (!origin) return refuse(origin.error());
-  const auto space = sim::Space::count(*std::move(origin), command.schedules_max, options);
+  const auto space =
+      sim::Space::count(*std::move(origin), command.schedules_max, options, counting);
   line.clear();
   if (!space) return refuse(space.error());
   if (!command.only_counts) {
@@ -263,7 +266,8 @@ const bool kRegistered = Commands::add(
                {ExitStatus::replays_differ, "The system is not deterministic."}},
      .paths = {{"results/enumerate/SCENARIO/", "Failures, and the progress for `--resume`."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "enumerating"});
 
 }  // namespace
 }  // namespace rejoin::app::enumerate_command

@@ -265,7 +265,8 @@ const bool kRegistered = Commands::add(
                {ExitStatus::interrupted, "Interrupted; the finished parts were reported."}},
      .paths = {kResultsPath},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "explaining"});
 
 }  // namespace
 }  // namespace rejoin::app::explain_command

@@ -63,7 +63,10 @@ sim::FuzzOptions search_options(const SearchCommand& command, const Job& job) {
 namespace rejoin::app::fuzz_command {
 namespace {
 
-using Campaigns = std::vector<CampaignRecord>;
+struct Campaigns {
+  std::vector<CampaignRecord> records;
+  sim::TimeLimit limit;  // of the runs that the page needs
+};
 
 std::string indented_cause(const ReportedCause& cause) {
   reports::Page page(report_width(), false);
@@ -72,27 +75,28 @@ std::string indented_cause(const ReportedCause& cause) {
 }
 
 std::string full_text(const Campaigns& all) {
-  return join(all, "", [](auto& record) { return reports::campaign_text(record, {}); });
+  return join(all.records, "", [](auto& record) { return reports::campaign_text(record, {}); });
 }
 
 std::string page_of(const Campaigns& all) {
-  if (all.empty()) return {};
-  return reports::html_page(all.front().scenario + ", campaign",
-                            reports::campaign_page_json(all, failure_pages(all), kVersion));
+  if (all.records.empty()) return {};
+  return reports::html_page(
+      all.records.front().scenario + ", campaign",
+      reports::campaign_page_json(all.records, failure_pages(all.records, all.limit), kVersion));
 }
 
 const Formats<Campaigns> kFormats = {
     {{"text", "campaign.txt", "The full report"}, full_text},
     {{"json", "campaign.json", "The report as JSON"},
-     [](auto& all) { return reports::campaign_json(all); }},
+     [](auto& all) { return reports::campaign_json(all.records); }},
     {{"jsonl", "seeds.jsonl", "One line for each seed, written as the seeds finish"}, nullptr},
     {{"junit", "junit.xml", "JUnit XML, for CI"},
-     [](auto& all) { return reports::campaign_junit(all); }},
+     [](auto& all) { return reports::campaign_junit(all.records); }},
     {{"github", "github.txt", "Annotations and a step summary for GitHub Actions"},
-     [](auto& all) { return reports::campaign_github(all); }},
+     [](auto& all) { return reports::campaign_github(all.records); }},
     {{"html", "campaign.html", "A self-contained page"}, page_of},
     {{"sarif", "campaign.sarif", "Failures, for code scanning"},
-     [](auto& all) { return reports::campaign_sarif(all, sarif_tool()); }}};
+     [](auto& all) { return reports::campaign_sarif(all.records, sarif_tool()); }}};
 
 // What can be said of a file before its campaign.
 struct FirstLook {
@@ -252,7 +256,10 @@ ExitStatus fuzz_chunk(const FuzzCommand& command) {
   if (jobs->size() > 1)
     return fail_with(error_text("--chunk takes one incident", "add --set incident=NAME"));
   const Job& job = jobs->front();
-  return write_chunk(command, job, options_of(command, job, first_look(job, command.seeds).system));
+  sim::FuzzOptions options = options_of(command, job, first_look(job, command.seeds).system);
+  ProgressLine progress(/*may_draw=*/false);
+  options.on_progress = [&](const sim::FuzzProgress& now) { progress.show(progress_text(now)); };
+  return write_chunk(command, job, options);
 }
 
 // Whether chunks of that size would cut a block of guided search in two.
@@ -343,9 +350,11 @@ ExitStatus execute(const FuzzCommand& command) {
 
   const Interruptible interruptible;
   ExitStatus status = ExitStatus::as_expected;
-  std::vector<CampaignRecord> records;
+  Campaigns all;
+  std::vector<CampaignRecord>& records = all.records;
   // A search's PASS must not come before the FAIL of a regression file, so its report waits.
   std::string delayed;
+  std::optional<std::chrono::milliseconds> time_left;  // of the last follow-up
   const auto show = [&](const std::string& text) {
     if (regressions->empty()) return print(text);
     delayed += text;
@@ -373,6 +382,8 @@ ExitStatus execute(const FuzzCommand& command) {
     }
     status = std::max(status, status_of(search.job, result));
     if (searched->of_master) status = std::max(status, status_of(*searched->of_master));
+    if (const auto left = result.follow_up.left())
+      time_left = std::chrono::floor<std::chrono::milliseconds>(*left);
     records.push_back(std::move(result.record));
     if (result.interrupted) status = ExitStatus::interrupted;
     if (result.interrupted || outputs.failure()) break;
@@ -386,6 +397,8 @@ ExitStatus execute(const FuzzCommand& command) {
                   "\n");
       continue;
     }
+    ProgressLine progress;
+    progress.describe("running the regression file " + job.place());
     const CampaignRecord& record = records.emplace_back(run_regression(job));
     if (record.interrupted) {
       status = ExitStatus::interrupted;
@@ -409,7 +422,8 @@ ExitStatus execute(const FuzzCommand& command) {
     print(delayed + "Regression files: " + std::to_string(passed) + " of " +
           std::to_string(regressions->size()) + " passed.\n");
   }
-  outputs.write(kFormats, records);
+  all.limit = sim::TimeLimit(time_left);
+  outputs.write(kFormats, all);
   const char* const summary = std::getenv("GITHUB_STEP_SUMMARY");
   if (command.outputs.find("github") != nullptr && summary != nullptr && *summary != '\0') {
     outputs.append_to(summary, reports::campaign_markdown(records));
@@ -444,9 +458,11 @@ Flags declare_flags() {
                         "measurements, and add it to the reports"}
                        .repeatable()
                        .completed_by(complete_files)}) +
-         search_flags("Start no new seed after this much real time, such as 10m; shrinking follows",
-                      "Save failures here, and first rerun those already saved (default: "
-                      "results/fuzz/SCENARIO)") +
+         search_flags(
+             "End the search of each file after this much real time, such as 10m; shrinking may "
+             "take as long again",
+             "Save failures here, and first rerun those already saved (default: "
+             "results/fuzz/SCENARIO)") +
          Flags{verbose_flag(), format_flag()} +
          output_flags(infos_of(kFormats), "next to the saved failures") +
          spread_flags("seeds", "1000 for each million seeds") +
@@ -553,7 +569,8 @@ const bool kRegistered = Commands::add(
      .paths = {{"results/fuzz/SCENARIO/",
                 "Saved failures: `shrunk.yaml`, `schedule.yaml` and `trace.txt`."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "searching"});
 
 }  // namespace
 }  // namespace rejoin::app::fuzz_command

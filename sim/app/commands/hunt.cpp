@@ -343,7 +343,8 @@ const bool kRegistered = Commands::add(
                {ExitStatus::not_as_expected, "A bug was not found."},
                {ExitStatus::interrupted, "Interrupted."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "hunting"});
 
 }  // namespace
 }  // namespace rejoin::app::hunt_command

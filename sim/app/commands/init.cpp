@@ -316,7 +316,8 @@ const bool kRegistered = Commands::add(
                 "Invalid input, the program is not a server, or the directory is not writable; "
                 "nothing was written."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "trying the system"});
 
 }  // namespace
 }  // namespace init_command

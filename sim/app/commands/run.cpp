@@ -88,7 +88,8 @@ Verification run_seed(const RunCommand& command, const Job& job, const Schedule&
                                            : std::bind_front(&TracePrinter::on_value, trace));
   tracer.attach(schedule, options);
   const auto start = std::chrono::steady_clock::now();
-  const RunProgress progress(trace != nullptr);
+  const RunProgress progress(job.title() + ", seed " + std::to_string(schedule.seed),
+                             trace != nullptr);
   std::optional<sim::FileKeeper> keeper;
   if (command.keep_files) keeper.emplace(*command.keep_files);
   std::optional<sim::Capture<sim::PacketRequest>> capture;
@@ -572,7 +573,8 @@ const bool kRegistered = Commands::add(
                {ExitStatus::not_judged, "This commit cannot be tested (`--bisect`)."}},
      .paths = {kResultsPath},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "running"});
 
 }  // namespace
 }  // namespace rejoin::app::run_command

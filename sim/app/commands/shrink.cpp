@@ -130,7 +130,7 @@ ExitStatus execute(const ShrinkCommand& command) {
   std::optional<sim::Workers> sound;
   if (const sim::Work work = sound_work(run)) sound.emplace(sim::WorkerOptions{.count = 1}, work);
   const Interruptible interruptible;
-  ProgressLine progress(ProgressLine::Style::always);
+  ProgressLine progress;
   const auto shrunk =
       sim::shrink(schedule, *signature, vocabulary(), workers,
                   {.stop = is_interrupted,
@@ -211,7 +211,8 @@ const bool kRegistered = Commands::add(
                 "Invalid input, or the scenario neither fails nor is UNKNOWN."},
                {ExitStatus::interrupted, "Interrupted; the smallest so far was printed or saved."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "shrinking"});
 
 }  // namespace
 }  // namespace rejoin::app::shrink_command

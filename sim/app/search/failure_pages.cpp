@@ -82,12 +82,16 @@ std::string page_of(const Replay& replay) {
 }  // namespace
 }  // namespace failure_replay
 
-reports::FailurePages failure_pages(const std::vector<CampaignRecord>& records) {
+reports::FailurePages failure_pages(const std::vector<CampaignRecord>& records,
+                                    const sim::TimeLimit& limit) {
   using failure_replay::Replay;
   reports::FailurePages out;
   sim::Workers worker({.count = 1}, [](ByteView task) {
     return encode(failure_replay::page_of(decode<Replay>(task).value_or(Replay{})));
   });
+  worker.give_up_when([&limit] { return is_interrupted() || limit.is_over_for_reports(); });
+  ProgressLine progress;
+  progress.describe("replaying the failures for the page");
   std::size_t replays = 0;
   const auto add = [&](std::size_t record, const std::string& slug, const Replay& replay) {
     if (replay.file.empty() || out.contains({record, slug}) || is_interrupted()) return;

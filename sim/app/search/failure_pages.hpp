@@ -5,11 +5,13 @@
 
 #include "model/campaign_record.hpp"
 #include "reports/campaign/campaign_page.hpp"
+#include "sim/explore/time_limit.hpp"
 
 namespace rejoin::app {
 
 // Each replay runs in a worker. A failure gets no page if it kills that worker, if it does not
-// repeat, or if the user interrupts.
-[[nodiscard]] reports::FailurePages failure_pages(const std::vector<CampaignRecord>& records);
+// repeat, or if the user interrupts or the time limit ends.
+[[nodiscard]] reports::FailurePages failure_pages(const std::vector<CampaignRecord>& records,
+                                                  const sim::TimeLimit& limit);
 
 }  // namespace rejoin::app

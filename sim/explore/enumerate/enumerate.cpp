@@ -119,9 +119,9 @@ class Enumerator {
       }
     }
     out_.conclusion = decide_search(totals());
-    started_ = Clock::now();
+    limit_ = TimeLimit(options_.time_max);
     for (std::size_t i = 0; i < progress_.groups.size(); ++i) {
-      if (options_.shrinks && why_stop().empty()) shrink_group(progress_.groups[i], out_.kept[i]);
+      if (options_.shrinks && !stops_shrinking()) shrink_group(progress_.groups[i], out_.kept[i]);
     }
     return std::move(out_);
   }
@@ -155,8 +155,23 @@ class Enumerator {
   // Empty: there is no reason.
   [[nodiscard]] std::string why_stop() const {
     if (options_.interrupted()) return "interrupted";
-    const bool is_late = options_.time_max && Clock::now() - started_ >= *options_.time_max;
-    return is_late ? "reached the time limit" : out_.trouble.value_or("");
+    return limit_.is_over() ? kTimeLimitReached : out_.trouble.value_or("");
+  }
+  [[nodiscard]] bool stops_shrinking() const {
+    return !why_stop().empty() || limit_.for_shrinking().is_over();
+  }
+  // Makes the workers keep to the time limit in the runs that describe a failure, and returns the
+  // options for its reseeded runs.
+  ReseedOptions describing(const Signature& signature, Workers& workers) const {
+    workers.give_up_when([this] { return limit_.is_over_for_reports(); });
+    const auto show = [this, &signature](std::uint32_t done, std::uint32_t all) {
+      if (!options_.on_progress) return;
+      options_.on_progress(
+          {.doing = "reseeded runs of " + signature.what, .done = done, .all = all});
+    };
+    return {.runs = options_.reseeds,
+            .stop = [this] { return options_.interrupted() || limit_.is_over_for_reports(); },
+            .on_wait = show};
   }
   bool went_well(const std::optional<std::string>& problem) {
     if (!out_.trouble) out_.trouble = problem;
@@ -184,7 +199,9 @@ class Enumerator {
       FuzzProgress now{.doing = "schedules",
                        .done = progress_.ran - out_.resumed_at,
                        .all = space_.size() - out_.resumed_at,
-                       .seconds = seconds()};
+                       .seconds = seconds(),
+                       .seconds_max = limit_.seconds_from(started_),
+                       .unit = "schedule"};
       for (const Group& group : progress_.groups) now.failures[group.signature.what] += group.count;
       options_.on_progress(now);
     }
@@ -267,12 +284,12 @@ class Enumerator {
     std::string reseeded;
     if (!capabilities_of(schedule).is_predictable) {  // a group does not keep its hashes
       Workers worker({.patience = options_.patience}, trial_work(options_.run));
+      const ReseedOptions reseeds = describing(group.signature, worker);
       const auto answer = ask(worker, task_of_schedule(schedule));
       const Trial trial = answer ? trial_of(schedule.seed, *answer) : Trial{};
       from.hashes = trial.hashes;
       if (!options_.shrinks) {
-        reseeded = reseeded_line(worker, schedule, group.signature, trial.events,
-                                 {options_.reseeds, options_.interrupted});
+        reseeded = reseeded_line(worker, schedule, group.signature, trial.events, reseeds);
       }
     }
     const std::string yaml =
@@ -289,25 +306,27 @@ class Enumerator {
       if (!options_.on_progress) return;
       options_.on_progress({.doing = "shrinking " + signature.what, .done = runs});
     };
-    const auto stop = [this] { return !why_stop().empty(); };
-    const auto found = shrink_failure(schedule_of(group), signature, vocabulary_, workers, options_,
-                                      {.stop = stop, .progress = show});
+    const auto stop = [this] { return stops_shrinking(); };
+    const auto found =
+        shrink_failure(schedule_of(group), signature, vocabulary_, workers, options_,
+                       {.stop = stop, .on_wait = show, .time_max = limit_.for_shrinking().left()});
     if (!found) {
       if (!stop()) kept.shrunk_to = found.error();
       return;
     }
     workers.abandon();
+    const ReseedOptions reseeds = describing(signature, workers);
     kept.shrunk_to = to_text(*found);
     const FailureOrigin from = provenance_of(group);
     const std::string origin = "Found by enumerating " + options_.file + ".";
     if (went_well(save_with_trace(*found, from, origin, vocabulary_, workers, findings_))) {
       kept.file = from.folder + "/shrunk.yaml";
-      (void)went_well(
-          add_reseeded_runs({kept.file, found->schedule, signature, found->trial.events}, workers,
-                            findings_, {options_.reseeds, options_.interrupted}));
       kept.cause = found->trial.cause_of(signature);
       if (options_.explains && !options_.interrupted())
         complete_cause(workers, found->schedule, signature, kept.cause);
+      (void)went_well(
+          add_reseeded_runs({kept.file, found->schedule, signature, found->trial.events}, workers,
+                            findings_, reseeds));
     }
   }
 
@@ -317,8 +336,9 @@ class Enumerator {
   const FuzzOptions& options_;
   Enumeration out_;
   EnumerationProgress& progress_ = out_.progress;
-  std::uint64_t failed_before_ = 0;           // it was resumed
-  Clock::time_point started_ = Clock::now();  // the schedules, and then shrinking
+  std::uint64_t failed_before_ = 0;  // it was resumed
+  const Clock::time_point started_ = Clock::now();
+  TimeLimit limit_{options_.time_max};  // of the schedules, and then of shrinking
   Clock::time_point saved_ = started_;
 };
 

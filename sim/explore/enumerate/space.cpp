@@ -25,6 +25,11 @@ SpaceRefusal no_process() {
   return {.what = "cannot start a process for the runs", .why = Why::no_process};
 }
 
+SpaceRefusal stopped_at(std::uint64_t counted) {
+  return {.what = "stopped while counting, at " + grouped(counted) + " schedules; none were run",
+          .why = Why::stopped};
+}
+
 std::string choose_from(const std::string& given, const std::vector<std::string>& known,
                         std::string_view kind) {
   const std::string nearest = nearest_name(given, known);
@@ -172,7 +177,8 @@ Schedule with_fixed_start(Schedule schedule, const PlainRun& plain) {
 
 tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
                                                   const SpaceBounds& bounds,
-                                                  const FuzzOptions& options) {
+                                                  const FuzzOptions& options,
+                                                  const TimeLimit& limit) {
   if (has_setup_phase(schedule.cluster)) {
     return tl::unexpected(
         SpaceRefusal{"faults cannot be enumerated in a cluster with a setup phase",
@@ -194,8 +200,10 @@ tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
     }
     return encode(out);
   });
+  worker.give_up_when([&] { return options.interrupted() || limit.is_over(); });
   const auto answer = ask(worker, Bytes(1));
-  if (!answer) return tl::unexpected(counting::no_process());
+  if (!answer)
+    return tl::unexpected(worker.failed() ? counting::no_process() : counting::stopped_at(0));
   if (answer->death) {
     return tl::unexpected(
         SpaceRefusal{"the scenario does not finish: " + trial_of(0, *answer->death).says,
@@ -286,13 +294,12 @@ std::optional<SpaceRefusal> Space::misnamed_message() const {
 }
 
 tl::expected<Space, SpaceRefusal> Space::count(SpaceOrigin origin, std::uint64_t size_max,
-                                               const FuzzOptions& options) {
+                                               const FuzzOptions& options, const TimeLimit& limit) {
   Space out(std::move(origin));
   out.points_.emplace_back();
   Workers workers({.count = options.jobs, .patience = options.patience}, [&](ByteView task) {
     return encode(survey(out.origin_, decode<AddedFaults>(task).value(), options.run));
   });
-  const auto started = std::chrono::steady_clock::now();
   OrderedTasks level;
   level.make = [&](std::uint64_t i) { return encode(out.faults_of(i)); };
   level.take = [&](const Workers::Answer& answer) {
@@ -304,9 +311,9 @@ tl::expected<Space, SpaceRefusal> Space::count(SpaceOrigin origin, std::uint64_t
     if (options.on_progress) {
       options.on_progress({.doing = "counting", .done = out.sizes_.surveys, .all = level.end});
     }
-    return !options.interrupted() &&
-           (!options.time_max || std::chrono::steady_clock::now() - started < *options.time_max);
+    return !options.interrupted() && !limit.is_over();
   };
+  workers.give_up_when([&level] { return !level.tick(); });
   const SpaceBounds& bounds = out.origin_.bounds;
   for (std::uint32_t faults = 1; faults <= bounds.faults; ++faults) {
     level.first = std::exchange(level.end, out.size());
@@ -319,12 +326,7 @@ tl::expected<Space, SpaceRefusal> Space::count(SpaceOrigin origin, std::uint64_t
       }
       return tl::unexpected(counting::too_large(bounds, faults - 1, out.counted_, guess, size_max));
     }
-    if (!is_whole) {
-      return tl::unexpected(SpaceRefusal{
-          .what =
-              "stopped while counting, at " + grouped(out.counted_) + " schedules; none were run",
-          .why = counting::Why::stopped});
-    }
+    if (!is_whole) return tl::unexpected(counting::stopped_at(out.counted_));
     out.sizes_.by_faults.push_back(out.size() - level.end);
   }
   if (const auto wrong = out.misnamed_message()) return tl::unexpected(*wrong);

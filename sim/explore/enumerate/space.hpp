@@ -39,11 +39,12 @@ struct SpaceSize {
 class Space {
  public:
   // Refuses bounds that name what is not there or leave nothing to add, and more than `size_max`
-  // (below 2^32) schedules. Of the options it takes jobs, patience, run, time_max, interrupted and
+  // (below 2^32) schedules. Of the options it takes jobs, patience, run, interrupted and
   // on_progress.
   [[nodiscard]] static tl::expected<Space, SpaceRefusal> count(SpaceOrigin origin,
                                                                std::uint64_t size_max,
-                                                               const FuzzOptions& options);
+                                                               const FuzzOptions& options,
+                                                               const TimeLimit& limit);
 
   [[nodiscard]] const SpaceOrigin& origin() const { return origin_; }
   [[nodiscard]] std::uint64_t size() const { return points_.size(); }
@@ -85,6 +86,7 @@ class Space {
 // Runs the schedule once, in a worker, to learn when its steps are and whom they strike.
 [[nodiscard]] tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
                                                                 const SpaceBounds& bounds,
-                                                                const FuzzOptions& options);
+                                                                const FuzzOptions& options,
+                                                                const TimeLimit& limit);
 
 }  // namespace rejoin::sim

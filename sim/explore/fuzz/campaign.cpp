@@ -120,6 +120,9 @@ CampaignEnd run_campaign(const SeedRange& seeds, Workers& workers, CampaignListe
     ticked = now;
     if (listener.on_tick()) continue;
     workers.abandon();
+    std::vector<Trial> behind;
+    for (auto& [run, trial] : early) behind.push_back(std::move(trial));
+    listener.on_cut_off(behind);
     return CampaignEnd::enough;
   }
 }

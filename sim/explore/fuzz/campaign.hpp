@@ -52,6 +52,8 @@ class CampaignListener {
   [[nodiscard]] virtual bool on_trial(const Trial& trial) = 0;
   // Several times a second. False: enough, what is under way is forgotten.
   [[nodiscard]] virtual bool on_tick() { return true; }
+  // After that, it receives the seeds that had ended behind one that had not, in order.
+  virtual void on_cut_off(const std::vector<Trial>& /*behind*/) {}
 };
 
 // A listener made of functions.

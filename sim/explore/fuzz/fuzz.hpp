@@ -22,6 +22,7 @@
 #include "sim/explore/fuzz/campaign.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/shrink/shrink.hpp"
+#include "sim/explore/time_limit.hpp"
 
 namespace rejoin::sim {
 
@@ -34,6 +35,8 @@ struct FuzzProgress {
   std::uint64_t behind = 0;                            // ways of failing that wait for their turn
   std::map<std::string, std::uint64_t> failures = {};  // by what broke
   std::uint64_t failed = 0;                            // seeds
+  std::string unit = "run";                            // that `done` counts
+  std::optional<std::uint64_t> awaited_seed{};         // beyond the time limit, because it may hang
 };
 
 struct FuzzOptions {
@@ -41,7 +44,7 @@ struct FuzzOptions {
   std::uint32_t jobs = 1;
   Guide guide = Guide::random;
   std::uint64_t failures_max = 0;  // of failed and UNKNOWN runs; 0: no bound
-  // Real, for the checkup and the seeds; and as much again for shrinking what they showed.
+  // Real, for saved failures, the checkup and the seeds; and as much again for the follow-up.
   std::optional<std::chrono::milliseconds> time_max{};
   std::chrono::milliseconds patience{60'000};  // real, for one run
   bool shrinks = true;
@@ -78,6 +81,10 @@ struct FuzzOptions {
   std::function<void(const CheckupResult&, const Trial*)> on_incident = {};
   std::function<void(const CheckupRecord&)> on_checkup = {};  // when it has ended
   std::function<std::string(const std::string& incident)> reproduce_incident = {};  // the command
+
+  // The longest real time that a search waits beyond `time_max` for a seed that may hang. A hang
+  // shows after two attempts, and the rest allows for a busy machine.
+  [[nodiscard]] std::chrono::milliseconds hang_wait() const { return 5 * patience / 2; }
 };
 
 // What a campaign needs on disk, found out before the first seed.
@@ -94,6 +101,12 @@ struct FuzzResult {
   CampaignRecord record;
   std::optional<std::string> failure;
   bool interrupted = false;
+  TimeLimit follow_up{};  // Further runs for the reports have to end within it, too.
+
+  void interrupt() {
+    interrupted = record.interrupted = true;
+    record.stopped = "interrupted";
+  }
 };
 [[nodiscard]] FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary,
                               FuzzPlace& place, const FuzzOptions& options);

@@ -53,7 +53,7 @@ void count(Trial trial, const Wanted& wanted, FixCheck& out) {
 }
 
 FixCheck run_all(Workers& workers, Schedule schedule, const Wanted& wanted, std::uint32_t runs,
-                 const std::function<bool()>& stop) {
+                 const ReseedOptions& options) {
   const std::uint64_t first = schedule.seed + (wanted.repeats_own_seed ? 0 : 1);
   FixCheck out{.runs = runs};
   const auto make = [&](std::uint64_t n) {
@@ -62,11 +62,17 @@ FixCheck run_all(Workers& workers, Schedule schedule, const Wanted& wanted, std:
   };
   std::uint32_t done = 0;
   const auto take = [&](const Workers::Answer& answer) {
+    // A signal that stops the command may have reached the programs of this run, too.
+    if (options.stop()) return false;
     count(trial_of(first + done++, answer), wanted, out);
     if (wanted.once && out.first_failure) out.runs = done;
     return done < out.runs;
   };
-  const auto goes_on = [&stop] { return !stop(); };
+  const auto goes_on = [&] {
+    if (done == runs) return false;
+    if (options.on_wait) options.on_wait(done, runs);
+    return !options.stop();
+  };
   (void)work_in_order(workers, {.end = runs, .make = make, .take = take, .tick = goes_on});
   out.is_stopped = done < out.runs;
   return out;
@@ -124,7 +130,7 @@ std::string reseeded_line(Workers& workers, const Schedule& schedule, const Sign
   const std::uint32_t runs = reseeds::affordable_runs(signature, events, options);
   if (runs == 0 || (!options.runs && capabilities_of(schedule).is_predictable)) return {};
   const FixCheck check =
-      reseeds::run_all(workers, schedule, {signature.what, to_slug(signature)}, runs, options.stop);
+      reseeds::run_all(workers, schedule, {signature.what, to_slug(signature)}, runs, options);
   if (check.is_stopped) return {};
   return "  reseeded: { failed: " + std::to_string(check.failed_now) +
          ", runs: " + std::to_string(runs) + " }\n";
@@ -143,7 +149,9 @@ std::optional<std::string> add_reseeded_runs(const SavedRun& saved, Workers& wor
   }
   const std::string line =
       reseeded_line(workers, saved.schedule, saved.signature, saved.events, options);
-  if (kept + line == yaml || options.stop()) return std::nullopt;
+  // Only --reseeds 0 removes a record. Runs that were stopped leave it as it is.
+  if (kept + line == yaml || (line.empty() && options.runs != 0U && options.stop()))
+    return std::nullopt;
   return reseeds::replace_text(saved.file, yaml, kept + line, findings);
 }
 
@@ -159,11 +167,11 @@ tl::expected<std::optional<Ext4Runs>, std::string> add_ext4_runs(const SavedRun&
   const FixCheck check = reseeds::run_all(
       workers, schedule,
       {.what = saved.signature.what, .slug = to_slug(saved.signature), .repeats_own_seed = true},
-      reseeds::affordable_runs(saved.signature, saved.events, options), options.stop);
+      reseeds::affordable_runs(saved.signature, saved.events, options), options);
   // A run that has failed in another way, or has not checked the invariant, says nothing about it.
   const Ext4Runs out{.failed = check.failed_now,
                      .runs = check.runs - check.unchecked - check.failed_otherwise};
-  if (check.is_stopped || options.stop() || out.runs == 0) return std::nullopt;
+  if (check.is_stopped || out.runs == 0) return std::nullopt;
   if (!reseeds::ends_with_found(yaml)) return out;
   std::size_t comment_end = 0;
   while (yaml[comment_end] == '#') comment_end = yaml.find('\n', comment_end) + 1;
@@ -191,10 +199,11 @@ std::optional<FixCheck> check_fix(Workers& workers, const Scenario& saved, const
     // The same bug may have another signature by now.
     wanted.once = true;
     const std::uint32_t runs = reseeds::runs_after_upgrade(schedule, options.events);
-    return reseeds::run_all(workers, schedule, wanted, std::max(runs, recorded), options.stop);
+    return reseeds::run_all(workers, schedule, wanted, std::max(runs, recorded),
+                            {.stop = options.stop});
   }
   wanted.slug = found.slug;
-  FixCheck out = reseeds::run_all(workers, schedule, wanted, recorded, options.stop);
+  FixCheck out = reseeds::run_all(workers, schedule, wanted, recorded, {.stop = options.stop});
   out.failed_before = found.reseeded_failures;
   return out;
 }

@@ -26,7 +26,8 @@ namespace rejoin::sim {
 
 struct ReseedOptions {
   std::optional<std::uint32_t> runs{};  // none: ten, or at least five if the run is long
-  std::function<bool()> stop = [] { return false; };
+  std::function<bool()> stop = [] { return false; };  // It is asked only while runs are wanted.
+  std::function<void(std::uint32_t done, std::uint32_t all)> on_wait{};  // before each `stop`
 };
 
 // Runs a saved failure reseeded, and returns the line to append to its file. That is empty for the

@@ -114,6 +114,11 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
   }
   const Schedule& schedule = *loaded.schedule;
   const std::optional<Workers::Answer> answer = ask(workers, task_of_schedule(schedule));
+  if (!answer && !workers.failed()) {
+    out.report.outcome = Outcome::unknown;
+    out.report.says = "the time limit ended before its replay did; raise --max-time";
+    return;
+  }
   if (!answer) {
     out.report.says = "cannot start a process for the run";
     return;

@@ -42,7 +42,7 @@ class SavedFailures {
     std::string incident{};  // of the checkup, if that found it and no seed
   };
   // Runs the file, and adds the result to replayed() or skipped(). If it passes, this repeats its
-  // reseeded runs (reseeds.hpp), unless `stop` says so.
+  // reseeded runs (reseeds.hpp), unless `stop` says so. It is undecided if the workers give up.
   void replay(const Findings::Saved& saved, Workers& workers, const std::function<bool()>& stop);
   [[nodiscard]] std::vector<Replay>& replayed() { return replayed_; }
   [[nodiscard]] const std::vector<SkippedFailure>& skipped() const { return skipped_; }

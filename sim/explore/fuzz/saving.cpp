@@ -33,11 +33,18 @@ tl::expected<Shrunk, std::string> shrink_failure(const Schedule& schedule,
     return tl::unexpected<std::string>(
         "not shrunk: every run would wait for the unresponsive program");
   }
+  const auto is_stopped = [&how] { return how.stop && how.stop(); };
+  const auto stopped = [&options] {
+    return tl::unexpected(std::string("not shrunk: ") +
+                          (options.interrupted() ? "interrupted" : kTimeLimitReached));
+  };
+  if (is_stopped()) return stopped();
   std::optional<Workers> sound;
   if (options.sound)
     how.sound = &sound.emplace(WorkerOptions{.patience = options.patience}, options.sound);
   how.runs_max = options.shrink_runs_max;
   std::optional<Shrunk> found = shrink(schedule, signature, vocabulary, workers, how);
+  if (!found && is_stopped()) return stopped();
   if (!found) return tl::unexpected<std::string>("not shrunk: the failure did not reproduce");
   return *std::move(found);
 }
@@ -51,8 +58,10 @@ std::optional<std::string> save_with_trace(const Shrunk& shrunk, FailureOrigin f
   from.hashes = shrunk.trial.hashes;
   from.folder = findings.folder_of(signature);
   const bool is_safe = signature.what != "crash" && signature.what != "hang";
-  const Portrait look = is_safe ? portrait(workers, shrunk.schedule, signature)
-                                : Portrait{.trace = from.says, .notes = {}};
+  Portrait look = is_safe ? portrait(workers, shrunk.schedule, signature)
+                          : Portrait{.trace = from.says, .notes = {}};
+  if (look.trace.empty() && workers.gives_up())
+    look.trace = "The time limit ended before this trace was recorded: use `rejoin run --trace`.\n";
   const std::string yaml =
       failure_file(shrunk.schedule, from, {"Shrunk to " + to_text(shrunk) + ".", origin},
                    look.notes, &vocabulary);

@@ -29,4 +29,9 @@ std::optional<Workers::Answer> Workers::next(std::chrono::milliseconds /*wait*/)
   return out;
 }
 
+void Workers::abandon() {
+  waiting_.clear();
+  open_ = 0;
+}
+
 }  // namespace rejoin::sim

@@ -17,7 +17,7 @@ REJOIN = os.path.abspath(os.environ["REJOIN"])
 SEARCH = ["fuzz", "partition-rejoin", "--sync", "none", "--save-dir", "found", "-j", "1"]
 KINDS = ["text", "json", "jsonl", "junit", "github", "sarif", "html"]
 REPORTS = [f"--out={kind}" for kind in KINDS]
-TIMES = r'\s+[\d.]+\s+seeds/s|"(wall_seconds|per_second)": ?[\d.e+-]+|time="[\d.]+"'
+TIMES = r'\s+[\d.]+\s+(?:seeds/s|s/seed)|"(wall_seconds|per_second)": ?[\d.e+-]+|time="[\d.]+"'
 
 # Some of its seeds fail, and it is quick to run and to shrink.
 TINY = """

@@ -12,7 +12,7 @@ GAP = "[...]"
 
 # These depend on the real clock or on the build, not on the scenario and the seed.
 VARYING = re.compile(
-    r"[\d.,]+\s+(seeds|runs|schedules)/s"
+    r"[\d.,]+\s+((seeds|runs|schedules)/s|s/(seed|run|schedule))"
     r"|\([\d.,]+ (ms|s|min)\)"
     r"|(?<=virtual time in )[\d.,]+ (ms|s|min)"
     r"|\d{4}-\d\d-\d\d \d\d:\d\d"

@@ -65,6 +65,7 @@ class Session:
             **{name: value for name, value in os.environ.items() if re.match(r"GO|SSL_CERT_|(?i:\w+_proxy)", name)},
             "BROWSER": "true",
             "NO_COLOR": "1",
+            "REJOIN_PROGRESS": "off",
             "GIT_CEILING_DIRECTORIES": str(scratch),
         }
 
@@ -214,7 +215,7 @@ class Conventions(unittest.TestCase):
                 excerpt(self.REPORT, show)
 
     def test_real_time_is_masked_and_virtual_time_is_not(self) -> None:
-        self.assertEqual(masked("1,200 seeds/s (0.1 s)"), masked("0.9 seeds/s (12.0 s)"))
+        self.assertEqual(masked("1,200 seeds/s (0.1 s)"), masked("1.1 s/seed (12.0 s)"))
         self.assertNotEqual(masked("at 58.866s"), masked("at 58.867s"))
 
     def test_a_placeholder_is_not_real_output(self) -> None:
