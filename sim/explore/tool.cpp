@@ -23,11 +23,17 @@ Tool::~Tool() {
   process_.detach();  // it is stuck in the kernel, perhaps on a network file system
 }
 
-tl::expected<std::string, std::string> Tool::result() {
+tl::expected<std::string, std::string> Tool::result(const std::function<bool()>& gives_up) {
   if (const auto error = process_.start_error()) {
     return tl::unexpected("cannot run " + name_ + ": " + error.message());
   }
-  const auto status = process_.wait_for(std::chrono::minutes(2));
+  constexpr std::chrono::milliseconds kFirstWait{3'000};
+  constexpr std::chrono::milliseconds kStep{200};
+  auto status = process_.wait_for(kFirstWait);
+  for (auto waited = kFirstWait; !status && waited < std::chrono::minutes(2); waited += kStep) {
+    if (gives_up && gives_up()) break;
+    status = process_.wait_for(kStep);
+  }
   if (!status) return tl::unexpected(name_ + " did not respond");
   if (status->is_success()) return output_.tail();
   const std::string errors = joined_lines(standard_error());

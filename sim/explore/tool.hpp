@@ -4,6 +4,7 @@
 // order. A tool receives SIGTERM when rejoin dies.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -20,7 +21,9 @@ class Tool {
 
   [[nodiscard]] bool is_running() { return !process_.wait_for({}); }
   // Waits up to two minutes. Returns its standard output, or a message with its standard error.
-  [[nodiscard]] tl::expected<std::string, std::string> result();
+  // After three seconds, it waits only while `gives_up`, if given, returns false.
+  [[nodiscard]] tl::expected<std::string, std::string> result(
+      const std::function<bool()>& gives_up = {});
   [[nodiscard]] std::string standard_error() const { return errors_.tail(); }
 
  private:

@@ -122,7 +122,7 @@ class Slurm final : public BatchEngine {
   }
 
   std::optional<std::string> remove(const std::string& name) override {
-    return error_of(Tool({"scancel", "--quiet", "--name=" + name}).result());
+    return error_of(call({"scancel", "--quiet", "--name=" + name}));
   }
 
   // The phrases are those of slurm_strerror.
@@ -460,7 +460,7 @@ constexpr Known kKnown[] = {{"slurm", "sbatch", Slurm::open},
 
 tl::expected<std::string, std::string> BatchEngine::call(const std::vector<std::string>& words) {
   Tool tool(words);
-  auto result = tool.result();
+  auto result = tool.result(stop_);
   for (const std::string& line : engines::split(result ? tool.standard_error() : "", '\n')) {
     if (!engines::mentions(line, {"Warning:", "warning:", "WARNING:"})) continue;
     report({.kind = line, .text = words.front() + ": " + printable(line)});

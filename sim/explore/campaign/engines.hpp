@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -63,6 +64,8 @@ class BatchEngine {
   // Whether an error of `submit` means that the engine is unreachable or overloaded for now.
   [[nodiscard]] virtual bool is_transient(const std::string& /*error*/) const { return false; }
 
+  // A command of the engine that is slow to respond fails when `stop` returns true.
+  void give_up_when(std::function<bool()> stop) { stop_ = std::move(stop); }
   // The notices since the last call.
   [[nodiscard]] std::vector<EngineNotice> take_notices() { return std::exchange(notices_, {}); }
 
@@ -73,6 +76,7 @@ class BatchEngine {
 
  private:
   std::vector<EngineNotice> notices_;
+  std::function<bool()> stop_;
 };
 
 [[nodiscard]] std::vector<std::string> engine_names();

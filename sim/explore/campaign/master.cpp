@@ -33,6 +33,8 @@ class ChunkMaster {
         tasks_max_(engine.limits().tasks) {}
 
   std::optional<MasterFailure> run() {
+    engine_.give_up_when(
+        [this] { return has_given_up_ = has_given_up_ || !listener_.on_wait(done_); });
     resume();
     for (Time due = now(); goes_on(); std::this_thread::sleep_for(kTick)) {
       if (now() < due) continue;
@@ -41,7 +43,10 @@ class ChunkMaster {
       // A short campaign ends promptly, and a long one is no load on the scheduler.
       due = now() + std::min<Time::duration>((now() - started_) / 20, kPollMax);
     }
+    // Jobs that are left running cost more than the wait, unless the engine is known to be silent.
+    if (!has_given_up_) engine_.give_up_when({});
     end_jobs();
+    engine_.give_up_when({});
     collect();
     // What lies behind a gap was run, too.
     for (; next_ < slots_.size() && wanted_; ++next_) {
@@ -77,7 +82,8 @@ class ChunkMaster {
   }
   [[nodiscard]] bool is_complete() const { return done_ == plan_.seeds.count(); }
   bool goes_on() {
-    return !failure_ && !ledger_.failure() && wanted_ && !is_complete() && listener_.on_wait(done_);
+    return !has_given_up_ && !failure_ && !ledger_.failure() && wanted_ && !is_complete() &&
+           listener_.on_wait(done_);
   }
   [[nodiscard]] std::string file_of(std::uint64_t number, const char* ending) const {
     return plan_.folder + "/" + seeds_word(plan_.seeds_of(number)) + ending;
@@ -124,8 +130,10 @@ class ChunkMaster {
   // ---- Jobs ----
 
   bool is_active(const ChunkBatch& batch) {
+    if (has_given_up_) return true;
     const auto active = engine_.is_active(batch.name);
     show_notices(batch);
+    if (has_given_up_) return true;
     if (active) {
       silent_since_.reset();
     } else if (!silent_since_) {
@@ -219,6 +227,10 @@ class ChunkMaster {
     if (ledger_.failure()) return true;
     const auto problem = engine_.submit(job);
     show_notices(batch);
+    if (has_given_up_) {
+      batches_.push_back(std::move(batch));  // The engine may have accepted it.
+      return true;
+    }
     if (problem && engine_.is_transient(*problem)) {
       retry_later(*problem, cancel(job.name) ? job.name : "");
       return true;
@@ -382,6 +394,7 @@ class ChunkMaster {
   std::uint64_t done_ = 0;           // seeds of merged chunks
   std::uint64_t done_before_ = 0;    // when this master began
   bool wanted_ = true;               // the listener takes more chunks
+  bool has_given_up_ = false;        // on a command of the engine, because the listener has stopped
   bool queue_full_ = false;
   Time started_ = now();
   std::optional<Time> silent_since_;

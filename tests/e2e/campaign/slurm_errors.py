@@ -49,6 +49,13 @@ class SlurmErrors(Case):
         (self.top / "fate").write_text("FAILED NonZeroExitCode")
         self.assertIn("did not finish in 3 attempts", self.rejoin(4, *WORDS, "--max-time=30s"))
 
+    def test_the_time_limit_does_not_wait_for_a_silent_backend(self):
+        (self.top / "silent").write_text("sbatch scancel")
+        said = "".join(self.start(*WORDS, "--max-time=2s").communicate(timeout=100))
+        self.assertIn("may still be running: `scancel` did not respond", said)
+        self.assertIn("UNKNOWN", said)
+        self.assertEqual(self.calls()[1:], ["sbatch local", "scancel local"])
+
     def test_limits_are_reported_by_name(self):
         for fate, says in {
             "TIMEOUT TimeLimit": "it exceeded the job's time limit of 5:00 (TIMEOUT)",
