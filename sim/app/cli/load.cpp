@@ -256,8 +256,7 @@ std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool 
   for (const sim::Complaint& each : sim::complaints_about(*schedule)) {
     out += sim::to_text(scenario.at(each.where, each.what, each.allowed));
   }
-  const auto lack =
-      out.empty() ? sim::lack_of_memory(*schedule, memory_limit(in_worker)) : std::nullopt;
+  const auto lack = out.empty() ? memory_complaint(*schedule, in_worker) : std::nullopt;
   if (lack) return sim::to_text(scenario.at(lack->where, lack->what, lack->allowed));
   return out;
 }

@@ -13,6 +13,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/fuzz.hpp"
 #include "sim/app/inputs/inputs.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/app/outputs/enumerate_report.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/app/search/save_folders.hpp"
@@ -121,6 +122,7 @@ ExitStatus execute(const EnumerateCommand& command) {
   const Interruptible interruptible;
   ProgressLine line;
   sim::FuzzOptions options = search_options(search, job);
+  options.jobs = jobs_that_fit(search.jobs, run_memory_bytes(schedule));
   options.on_progress = [&line](const sim::FuzzProgress& now) { line.show_search(now); };
   const sim::TimeLimit counting(search.time_max);
   line.describe("counting");

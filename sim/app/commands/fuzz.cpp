@@ -23,6 +23,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/hunt.hpp"
 #include "sim/app/guard.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/app/outputs/kept_files.hpp"
 #include "sim/app/outputs/portrait.hpp"
 #include "sim/app/outputs/run_sarif.hpp"
@@ -104,7 +105,8 @@ struct FirstLook {
   std::string system = {};       // what is run, as RunRecord has it
   std::string sync = {};         // `none`, `rejoin-sync+read-repair`
   bool varies_incident = false;  // of the checkup, so it says nothing about the file's own timeline
-  REJOIN_FIELDS(wrong, system, sync, varies_incident)
+  std::uint64_t memory_bytes = 0;  // of a run
+  REJOIN_FIELDS(wrong, system, sync, varies_incident, memory_bytes)
 };
 
 FirstLook look_at(const Job& job, std::uint64_t seed) {
@@ -114,13 +116,17 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
   const std::string& replicate = schedule.node.replication.name;
   if (const auto* const features = job.scenario.features();
       features != nullptr && (features->draws("sync") || features->draws("replicate")))
-    return {.wrong = {}, .system = {}, .sync = "drawn by seed"};
+    return {.wrong = {},
+            .system = {},
+            .sync = "drawn by seed",
+            .memory_bytes = run_memory_bytes(schedule)};
   return {.wrong = {},
           .system = sim::system_of(schedule)->title(),
           .sync = replication_of(schedule.node).has_leader ? replicate : sync_of(schedule),
-          .varies_incident = !job.scenario.checkup().empty() &&
-                             std::ranges::count(schedule.requests, RequestKind::incident,
-                                                &TestRequest::kind) != 0};
+          .varies_incident =
+              !job.scenario.checkup().empty() &&
+              std::ranges::count(schedule.requests, RequestKind::incident, &TestRequest::kind) != 0,
+          .memory_bytes = run_memory_bytes(schedule)};
 }
 
 // Drawing a seed may fail by what the seed picked: that is a finding of the campaign. What is wrong
@@ -216,11 +222,12 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
   return out;
 }
 
-sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const std::string& system) {
+sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const FirstLook& look) {
   sim::FuzzOptions out = search_options(command, job);
+  out.jobs = jobs_that_fit(command.jobs, look.memory_bytes);
   out.seeds = command.seeds;
-  out.guide = command.guide.value_or(sim::default_guide(job.scenario, system));
-  out.system = system;
+  out.guide = command.guide.value_or(sim::default_guide(job.scenario, look.system));
+  out.system = look.system;
   if (!command.keep_files.empty())
     out.work =
         keeping_files(sim::trial_work(job.scenario, out.run, out.portray), command.keep_files);
@@ -256,7 +263,7 @@ ExitStatus fuzz_chunk(const FuzzCommand& command) {
   if (jobs->size() > 1)
     return fail_with(error_text("--chunk takes one incident", "add --set incident=NAME"));
   const Job& job = jobs->front();
-  sim::FuzzOptions options = options_of(command, job, first_look(job, command.seeds).system);
+  sim::FuzzOptions options = options_of(command, job, first_look(job, command.seeds));
   ProgressLine progress(/*may_draw=*/false);
   options.on_progress = [&](const sim::FuzzProgress& now) { progress.show(progress_text(now)); };
   return write_chunk(command, job, options);
@@ -281,7 +288,7 @@ tl::expected<Searched, std::string> run_search(FuzzCommand command, Search& sear
                                                Outputs& outputs) {
   command.selection = search.job.narrow(command.selection);
   ProgressLine progress;
-  sim::FuzzOptions options = options_of(command, search.job, search.look.system);
+  sim::FuzzOptions options = options_of(command, search.job, search.look);
   options.sync = search.look.sync;
   options.preset = sim::sync_with_presets(search.job.scenario.tree());
   // The file may have had failures before it had incidents.
