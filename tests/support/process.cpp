@@ -62,6 +62,7 @@ Running::Running(std::vector<std::string> words) {
   argv.push_back(nullptr);
   child_ = ::fork();
   if (child_ != 0) return;
+  ::setenv("REJOIN_PROGRESS", "off", 1);  // Its only children are then workers.
   const bool moved = ::chdir(REJOIN_SOURCE_DIR) == 0;
   const int nowhere = ::open("/dev/null", O_WRONLY);
   const bool silent = ::dup2(nowhere, STDOUT_FILENO) >= 0 && ::dup2(nowhere, STDERR_FILENO) >= 0;

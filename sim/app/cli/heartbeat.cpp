@@ -85,11 +85,13 @@ Heartbeat::Heartbeat(std::string_view activity, std::chrono::milliseconds interv
   // The work matters more than its progress, so it goes on without the memory or the process.
   if (memory == MAP_FAILED) return;
   heartbeat::board = new (memory) heartbeat::Board{};
+  current_ = this;
   process_.emplace(os::ProcessOptions{.input = os::kDevNull, .parent_death_signal = SIGKILL},
                    [&] { heartbeat::beat(activity, interval); });
 }
 
 Heartbeat::~Heartbeat() {
+  current_ = nullptr;
   if (heartbeat::board != nullptr)
     ::munmap(std::exchange(heartbeat::board, nullptr), sizeof(heartbeat::Board));
 }
@@ -98,6 +100,10 @@ void Heartbeat::set_status(std::string_view text, bool is_drawn) {
   if (heartbeat::board == nullptr) return;
   heartbeat::board->write(text);
   if (is_drawn) ++heartbeat::board->drawings;
+}
+
+void Heartbeat::stop() {
+  if (current_ != nullptr) current_->process_.reset();
 }
 
 tl::expected<std::chrono::milliseconds, std::string> heartbeat_interval() {

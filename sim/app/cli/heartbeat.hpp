@@ -30,8 +30,11 @@ class Heartbeat {
   // Sets the text of the next lines, or restores the activity if it is empty. It has no effect
   // without a Heartbeat. `is_drawn`: the text has just appeared on the terminal.
   static void set_status(std::string_view text, bool is_drawn = false);
+  // Ends the lines for good, before this process executes another program.
+  static void stop();
 
  private:
+  static inline Heartbeat* current_ = nullptr;
   std::optional<os::Subprocess> process_;
 };
 

@@ -15,6 +15,7 @@
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
+#include "sim/app/cli/heartbeat.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/terminal.hpp"
@@ -80,6 +81,7 @@ ExitStatus run_sibling(const HuntCommand& command) {
   std::vector<char*> pointers;
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
+  Heartbeat::stop();
   ::execv(sibling.c_str(), pointers.data());
   return fail_with(
       error_text("cannot run `" + sibling + "`: " + std::strerror(errno),

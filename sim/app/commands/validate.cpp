@@ -153,7 +153,8 @@ const bool kRegistered = Commands::add(
      .exits = {{ExitStatus::as_expected, "All files are valid."},
                {ExitStatus::bad_input, "A file is invalid or cannot be read."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .activity = "validating"});
 
 }  // namespace
 }  // namespace rejoin::app::validate_command

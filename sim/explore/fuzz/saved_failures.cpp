@@ -116,6 +116,7 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
   const std::optional<Workers::Answer> answer = ask(workers, task_of_schedule(schedule));
   if (!answer && !workers.failed()) {
     out.report.outcome = Outcome::unknown;
+    out.report.was_undecided = false;  // This is no new sighting for the history.
     out.report.says = "the time limit ended before its replay did; raise --max-time";
     return;
   }

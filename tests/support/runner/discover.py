@@ -27,7 +27,8 @@ def ctest_script(program: Path, tier: str, suffix: str) -> str:
         script += f"""\
 add_test([==[{name}]==] [==[{program}]==] [==[--test-case={pattern}]==] [==[--source-file=*{folder}/{source.name}]==])
 set_tests_properties([==[{name}]==] PROPERTIES LABELS "{folder};{tier or suite or "default"}" SKIP_RETURN_CODE 77
-  FAIL_REGULAR_EXPRESSION "test cases: +0 " ENVIRONMENT RC_PARAMS=seed=20121106)
+  FAIL_REGULAR_EXPRESSION "test cases: +0 " ENVIRONMENT RC_PARAMS=seed=20121106
+  ENVIRONMENT_MODIFICATION REJOIN_PROGRESS=set:24h)
 """
     return script
 

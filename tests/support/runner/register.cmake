@@ -23,8 +23,9 @@ function(rejoin_test name)
   string(REGEX REPLACE ":.*" "" folder "${name}")
   add_test(NAME "${name}" COMMAND ${its_COMMAND})
   # COST: these take longer than doctest cases, so they start first.
+  # Lines of progress would make the output of a command depend on the speed of the machine.
   set_tests_properties("${name}" PROPERTIES LABELS "${folder};${its_TIER}" SKIP_RETURN_CODE 77
-    COST 1 ${its_PROPERTIES})
+    COST 1 ENVIRONMENT_MODIFICATION REJOIN_PROGRESS=set:24h ${its_PROPERTIES})
   rejoin_record_needs(test "${name}" ${its_TIER})
 endfunction()
 
