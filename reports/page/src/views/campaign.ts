@@ -154,7 +154,9 @@ export const campaign: Make<CampaignData> = (data) => {
           data.failures.length === 1 ? 'distinct failure' : 'distinct failures',
         ),
         fact(count(data.vacuous), 'checked nothing'),
-        fact(count(data.per_second), 'runs per second'),
+        data.per_second > 0 && data.per_second < 1
+          ? fact((1 / data.per_second).toFixed(1), 'seconds per run')
+          : fact(count(data.per_second), 'runs per second'),
       ),
       ...regressions(data.regressions),
       data.stopped ? h('p', { class: 'stopped' }, `Stopped early: ${data.stopped}.`) : null,

@@ -76,6 +76,12 @@ function failure_of(failure: Failure, campaigns: Campaign[]): HTMLElement {
   );
 }
 
+function speed(per_second: number): string {
+  if (per_second === 0) return '-';
+  const shown = per_second < 1 ? 1 / per_second : per_second;
+  return `${shown < 10 ? shown.toFixed(1) : count(shown)} ${per_second < 1 ? 's/run' : 'runs/s'}`;
+}
+
 const COLUMNS: [title: string, style: string, text: (of: Campaign) => string][] = [
   ['started (UTC)', '', (of) => of.started],
   ['commit', '', (of) => `${of.commit} ${of.subject}`],
@@ -93,11 +99,7 @@ const COLUMNS: [title: string, style: string, text: (of: Campaign) => string][] 
     'number',
     (of) => `${Number(((100 * of.failed) / (of.ran || 1)).toPrecision(3))}%`,
   ],
-  [
-    'runs/s',
-    'number',
-    (of) => (of.per_second < 10 ? of.per_second.toFixed(1) : count(of.per_second)),
-  ],
+  ['speed', 'number', (of) => speed(of.per_second)],
 ];
 
 function table_of(campaigns: Campaign[]): HTMLElement {
