@@ -65,13 +65,13 @@ void lower_to_cgroups(const std::string& root, const Hierarchy& files, std::stri
   }
 }
 
-// A lower bound for the nodes that are processes: the smallest program in C takes more than this,
-// with its page tables and its kernel stack. Spares may never start.
+// A lower bound for the nodes that are processes. An idle program in C takes 1.2 MiB with its page
+// tables and its simulated Linux, which a handler does not have. Spares may never start.
 std::uint64_t process_bytes(const Schedule& schedule) {
-  constexpr std::uint64_t kProcessBytesMin = std::uint64_t{128} << 10U;
   const ClusterOptions& cluster = schedule.cluster;
   if (!has_trait(cluster.system, &SystemSpec::is_outside)) return 0;
-  return kProcessBytesMin * (cluster.founders != 0 ? cluster.founders : cluster.nodes);
+  const std::uint64_t kibibytes = has_trait(cluster.system, &SystemSpec::is_program) ? 768 : 128;
+  return (kibibytes << 10U) * (cluster.founders != 0 ? cluster.founders : cluster.nodes);
 }
 
 }  // namespace
