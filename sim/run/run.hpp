@@ -79,6 +79,10 @@ struct RunOptions {
   const ReplicaReads* unread_copies = nullptr;
   // If it is set, it is asked after each control event, and true ends the run with an empty record.
   std::function<bool()> has_seen_enough{};
+  // If false, a run that passes is not followed by the control runs that can only add warnings.
+  bool has_controls = true;
+  // The run is aborted soon after a violation of this invariant, so it says nothing about others.
+  std::string ends_at_violation_of{};
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

@@ -1,5 +1,6 @@
 #include "sim/run/run.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -147,6 +148,7 @@ class Runner final : public KernelListener {
     timeline_.on_fact(at, source, fact);
     recovery_.on_fact(at, source, fact);
     if (is_any<fact::ProgramFailed>(fact) && is_failure_fatal(source)) loop_.abort();
+    if (!options_.ends_at_violation_of.empty()) end_if_violated();
   }
   void on_control(std::uint64_t id) override {
     if (id >= Alarms::kFirstControl) return alarms_.on_control(id);
@@ -257,6 +259,16 @@ class Runner final : public KernelListener {
 
   [[nodiscard]] bool is_failure_fatal(const FactSource& source) const {
     return source.node.is_none() || system_.must_restart() || !running_->outlives_failure();
+  }
+
+  // Listing the violations is too slow to do it after every fact.
+  void end_if_violated() {
+    if (kernel_.now() < next_look_) return;
+    next_look_ = kernel_.now() + 100ms;
+    const auto is_it = [this](const Violation& each) {
+      return each.invariant == options_.ends_at_violation_of && !each.is_final;
+    };
+    if (std::ranges::any_of(judges_.violations(), is_it)) loop_.abort();
   }
 
   End recover() {
@@ -377,6 +389,7 @@ class Runner final : public KernelListener {
   Recovery recovery_;
   std::optional<ProbeLoad> probes_;
   bool is_probing_ = false;
+  MonotonicTime next_look_{};  // for the violation that ends the run
 };
 
 }  // namespace
@@ -395,6 +408,7 @@ RunRecord run(const Schedule& schedule, const RunOptions& options) {
     return record;
   };
   RunRecord record = run_in_attempts(*system, options, attempt);
+  if (!options.has_controls) return record;
   // A system whose internals are known serves every kind of operation when it is healthy.
   const bool has_passed = !record.reason.code.empty() && record.verdict == Verdict::pass;
   if (has_passed && !untried.empty() && !capabilities_of(schedule).reports_internals)
