@@ -47,19 +47,41 @@ std::vector<FiringTime> firing_times(const Schedule& schedule, const Vocabulary&
   return out;
 }
 
-// Whether `later` ends what the fault of `step` does to these nodes.
-bool is_end(const Step& later, const Step& step, const NodesHit& hit, const Schedule& schedule,
-            const Vocabulary& vocabulary) {
-  if (const auto* end = std::get_if<action::End>(&later.action))
-    return end->label == step.label && !end->only_if_waiting;
-  const FaultTraits other = declared_traits(later, vocabulary);
-  if (other.heals) return declared_traits(step, vocabulary).ended_by_heal;
-  if (!other.starts || !declared_traits(step, vocabulary).ended_by_start) return false;
-  const Params& params = std::get<action::Inject>(later.action).params;
-  if (!params.has("target")) return false;
-  const NodesHit started = nodes_hit(params.all().at("target"), schedule);
-  return started.nodes.size() == schedule.cluster.nodes ||
-         (std::ranges::includes(started.nodes, hit.nodes) && hit.roving == 0);
+// A step that may end the fault of another.
+struct FaultEnder {
+  std::size_t step = 0;
+  const action::End* end = nullptr;
+  bool heals = false;
+  NodesHit started{};  // if it does neither
+};
+
+// Few steps are such, so a long timeline need not compare every pair of its steps.
+std::vector<FaultEnder> fault_enders(const Schedule& schedule, const Vocabulary& vocabulary) {
+  std::vector<FaultEnder> out;
+  for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
+    const Step& step = schedule.timeline[s];
+    const FaultTraits traits = declared_traits(step, vocabulary);
+    if (const auto* const end = std::get_if<action::End>(&step.action)) {
+      out.push_back({.step = s, .end = end});
+    } else if (traits.heals) {
+      out.push_back({.step = s, .heals = true});
+    } else if (traits.starts) {
+      const Params& params = std::get<action::Inject>(step.action).params;
+      if (params.has("target"))
+        out.push_back({.step = s, .started = nodes_hit(params.all().at("target"), schedule)});
+    }
+  }
+  return out;
+}
+
+// Whether `later` ends what the fault of `step`, which has those traits, does to these nodes.
+bool is_end(const FaultEnder& later, const Step& step, const FaultTraits& traits,
+            const NodesHit& hit, const Schedule& schedule) {
+  if (later.end != nullptr) return later.end->label == step.label && !later.end->only_if_waiting;
+  if (later.heals) return traits.ended_by_heal;
+  if (!traits.ended_by_start) return false;
+  return later.started.nodes.size() == schedule.cluster.nodes ||
+         (std::ranges::includes(later.started.nodes, hit.nodes) && hit.roving == 0);
 }
 
 // Once an operator's steps may have left fewer members than a partition has replicas, nobody can be
@@ -88,6 +110,7 @@ std::vector<Held> held_by_operator(const Schedule& schedule, const Vocabulary& v
 std::vector<Held> held_by_timeline(const Schedule& schedule, const Vocabulary& vocabulary) {
   const std::vector<FiringTime> times = firing_times(schedule, vocabulary);
   std::vector<Held> out = held_by_operator(schedule, vocabulary, times);
+  const std::vector<FaultEnder> enders = fault_enders(schedule, vocabulary);
   for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
     const auto* inject = std::get_if<action::Inject>(&schedule.timeline[s].action);
     if (inject == nullptr) continue;
@@ -102,12 +125,12 @@ std::vector<Held> held_by_timeline(const Schedule& schedule, const Vocabulary& v
     if (times[s].is_exact && (inject->lasts || !plugin->ends))
       held.until = held.from + inject->lasts.value_or(0s);
     bool ends = inject->lasts || !plugin->ends;
-    for (std::size_t other = 0; other < times.size() && plugin->ends; ++other) {
-      const auto [at, is_exact] = times[other];
+    const FaultTraits traits = declared_traits(schedule.timeline[s], vocabulary);
+    for (const FaultEnder& other : enders) {
+      const auto [at, is_exact] = times[other.step];
       const bool follows =
-          other > s ? !is_exact || at >= held.from : times[s].is_exact && at > held.from;
-      if (!follows ||
-          !is_end(schedule.timeline[other], schedule.timeline[s], hit, schedule, vocabulary))
+          other.step > s ? !is_exact || at >= held.from : times[s].is_exact && at > held.from;
+      if (!plugin->ends || !follows || !is_end(other, schedule.timeline[s], traits, hit, schedule))
         continue;
       ends = true;
       if (is_exact) held.until = std::min(held.until, at);
