@@ -136,6 +136,8 @@ rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER ni
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 1000)
 rejoin_test("e2e/cli: inputs are not overwritten, and names may start with x-" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cli/inputs.py ${rejoin})
+rejoin_test("e2e/cli: time limits end endless runs, and long work prints lines" TIER default
+  TARGETS rejoin COMMAND python3 -B ${here}/e2e/cli/long_work.py ${rejoin} Store)
 rejoin_test("e2e/cli: help, lists, hints and flags serve a new user at 80 columns" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/e2e/cli/first_hour.py ${rejoin})
 rejoin_test("oracles/requests: a sample of searches reports every absent fault" TIER default
@@ -264,6 +266,8 @@ if(REJOIN_REAL)
     rejoin_test("e2e/machine: ${subject}" TIER default TARGETS rejoin PACKAGES openssl
       COMMAND python3 -B ${here}/e2e/machine/machine.py ${rejoin} ${subject})
   endforeach()
+  rejoin_test("e2e/cli: real programs keep to the limits of time and memory" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/cli/long_work.py ${rejoin} Programs)
   foreach(subject AspNet Rustls)
     rejoin_test("e2e/machine: ${subject}" TIER nightly TARGETS rejoin PACKAGES openssl
       COMMAND python3 -B ${here}/e2e/machine/machine.py ${rejoin} ${subject})
@@ -288,6 +292,8 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/e2e/deployments/init.py ${rejoin} Etcd)
   rejoin_test("e2e/deployments: Redis with Sentinels from a Compose file" TIER extended TARGETS rejoin
     PACKAGES umoci skopeo STEPS compose COMMAND python3 -B ${here}/e2e/deployments/init.py ${rejoin} Compose)
+  rejoin_test("e2e/protocols: connections are shared safely, and every reply ends" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/protocols/connections.py ${rejoin})
   rejoin_test("e2e/protocols: init derives requests from curl and from COMMAND" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Basics)
   rejoin_test("e2e/protocols: init with OpenAPI, TLS, S3 and commands" TIER extended TARGETS rejoin
