@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/locale/utf.hpp>
 
+#include "model/text/byte_runs.hpp"
+
 namespace rejoin {
 
 std::size_t utf8_length(std::string_view text) {
@@ -29,6 +31,11 @@ std::string_view utf8_prefix(std::string_view text, std::size_t bytes) {
 std::string as_utf8(std::string_view text, std::string_view replacement) {
   std::string out;
   for (std::size_t at = 0; at < text.size();) {
+    if (const std::size_t ascii = ascii_run(text.substr(at)); ascii != 0) {
+      out += text.substr(at, ascii);
+      at += ascii;
+      continue;
+    }
     const std::size_t length = utf8_length(text.substr(at));
     out += length == 0 ? replacement : text.substr(at, length);
     at += std::max<std::size_t>(length, 1);

@@ -1,6 +1,7 @@
 #include "model/value_name.hpp"
 
 #include "model/sized_value.hpp"
+#include "model/text/byte_runs.hpp"
 
 #include <charconv>
 #include <string_view>
@@ -16,9 +17,9 @@ std::optional<RequestId> writer_of(const Value& value) {
   if (client.ec != std::errc{} || client.ptr == end || *client.ptr != '/') return std::nullopt;
   const auto number = std::from_chars(client.ptr + 1, end, id.n);
   const auto length = static_cast<std::size_t>(number.ptr - value.data());
-  const std::size_t rest = value.find_first_not_of('.', length);
-  const bool named =
-      number.ec == std::errc{} && (rest == Value::npos || value_size(value) > value.size());
+  const bool is_padded =
+      length + run_of('.', std::string_view(value).substr(length)) == value.size();
+  const bool named = number.ec == std::errc{} && (is_padded || value_size(value) > value.size());
   if (!named || id.is_none()) return std::nullopt;
   return id;
 }

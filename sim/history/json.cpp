@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/json_depth.hpp"
+#include "model/text/byte_runs.hpp"
 #include "model/text/strings.hpp"
 #include "model/utf8.hpp"
 
@@ -40,11 +41,41 @@ struct TextCursor {
   bool operator==(const TextCursor& other) const { return *position == *other.position; }
 };
 
+// The parser takes several nanoseconds for each byte, so it gets a text in which the long strings
+// without escapes are empty.
+struct Abridged {
+  std::string text;
+  std::map<std::size_t, std::string_view> strings;  // by the position after their closing quote
+};
+
+Abridged abridge(std::string_view text) {
+  constexpr std::size_t kLongBytes = 1'024;
+  Abridged out;
+  if (text.size() < kLongBytes) return out;
+  std::size_t copied = 0;
+  for (std::size_t at = text.find('"'); at < text.size(); at = text.find('"', at + 1)) {
+    const std::string_view plain = text.substr(at + 1, plain_json_run(text.substr(at + 1)));
+    const std::size_t begin = at + 1;
+    at = begin + plain.size();
+    if (plain.size() >= kLongBytes && text.substr(at).starts_with('"')) {
+      out.text += text.substr(copied, begin - copied);
+      out.strings[out.text.size() + 1] = plain;
+      copied = at;
+    }
+    while (at < text.size() && text[at] != '"') at += text[at] == '\\' ? 2U : 1U;
+  }
+  if (!out.strings.empty()) out.text += text.substr(copied);
+  return out;
+}
+
 // Builds one Datum from the events of nlohmann/json's SAX interface.
 class DatumBuilder {
  public:
   DatumBuilder(std::string_view text, std::size_t begin)
       : text_(text), begin_(begin), next_(text.data() + begin) {}
+  explicit DatumBuilder(const Abridged& abridged) : DatumBuilder(abridged.text, 0) {
+    abridged_ = &abridged;
+  }
 
   // `is_whole`: only white space may follow the value.
   tl::expected<Datum, SyntaxError> parse(bool is_whole) {
@@ -69,7 +100,10 @@ class DatumBuilder {
   bool number_float(long double /*rounded*/, const std::string& digits) {
     return add(Datum::number(digits));
   }
-  bool string(const std::string& text) { return add(Datum::text(text)); }
+  bool string(const std::string& text) {
+    const bool is_omitted = abridged_ != nullptr && abridged_->strings.contains(at());
+    return add(Datum::text(is_omitted ? std::string(abridged_->strings.at(at())) : text));
+  }
   bool key(const std::string& text) { return string(text); }
   static bool binary(const WideJson::binary_t& /*bytes*/) { return false; }  // not in JSON text
   bool start_array(std::size_t /*size*/) {
@@ -134,6 +168,7 @@ class DatumBuilder {
   std::string_view text_;
   std::size_t begin_;
   const char* next_;
+  const Abridged* abridged_ = nullptr;
   std::vector<Datum> values_;  // the items of all open arrays and objects
   std::vector<OpenBracket> open_;
   SyntaxError error_;
@@ -147,6 +182,10 @@ void write_json_string(std::string_view text, std::string& out) {
        text.remove_prefix(std::max<std::size_t>(length, 1))) {
     const char c = text.front();
     const auto byte = static_cast<unsigned char>(c);
+    if (length = plain_json_run(text); length != 0) {
+      out += text.substr(0, length);
+      continue;
+    }
     length = utf8_length(text);
     if (length == 0) {
       out.append(R"(\\x)").append(lower_hex(byte, 2));
@@ -202,6 +241,10 @@ tl::expected<Datum, SyntaxError> parse_json(std::string_view text, std::size_t& 
 }
 
 tl::expected<Datum, SyntaxError> parse_json(std::string_view text) {
+  if (const Abridged abridged = abridge(text); !abridged.strings.empty()) {
+    // An error needs its position in the whole text.
+    if (auto out = DatumBuilder(abridged).parse(/*is_whole=*/true)) return out;
+  }
   return DatumBuilder(text, 0).parse(/*is_whole=*/true);
 }
 

@@ -2,9 +2,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "model/text/byte_runs.hpp"
+
 namespace rejoin::sim {
 
 std::string json_text(std::string_view text) {
+  if (plain_json_run(text) == text.size()) return ('"' + std::string(text)).append(1, '"');
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 

@@ -18,7 +18,9 @@ Prober::Prober(const RunPorts& run, ClusterSlot& cluster) : CopySource(run), clu
     const bool is_alone =
         open != open_.end() && bytes_sent_by(open->second.node) == open->second.sent;
     // The delay lets time pass even for a handler, which answers in the instant of the request.
-    after(10us, [this, number, answer, is_alone] { conclude(number, answer, is_alone); });
+    after(10us, [this, number, answer = std::move(answer), is_alone] {
+      conclude(number, answer, is_alone);
+    });
   };
 }
 
@@ -51,7 +53,11 @@ bool Prober::can_list(const CopyRead& copy) const {
 }
 
 void Prober::fetch(CopyReads empty, Lists lists, const Done& done) {
-  const Done finish = [done](CopyReads reads) {
+  const Done finish = [done](const CopyReads& given) {
+    // The values may be large, so they are copied only if something can change.
+    if (std::ranges::none_of(given, [](const CopyRead& each) { return each.owners.has_value(); }))
+      return done(given);
+    CopyReads reads = given;
     for (CopyRead& copy : reads) {
       const auto lists_it = [&copy](const CopyRead& each) {
         return each.owners && std::ranges::count(*each.owners, copy.read.via) != 0;
@@ -111,7 +117,7 @@ void Prober::ask(Question question, const Operation& read, Duration patience,
                                                                bool is_alone) {
     std::erase_if(cluster_.inspections.waiting[machine],
                   [id](const SystemRequest& each) { return each.id == id; });
-    answered(world().node(node).starts == starts ? answer : SystemAnswer{}, is_alone);
+    world().node(node).starts == starts ? answered(answer, is_alone) : answered({}, is_alone);
   };
   open_[number] = {finish, node, bytes_sent_by(node)};
   cluster_.inspections.waiting[machine].push_back(std::move(request));

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "model/check.hpp"
+#include "model/text/byte_runs.hpp"
 #include "model/value_name.hpp"
 
 namespace rejoin::sim {
@@ -20,6 +21,49 @@ constexpr const char* kStarts = "client-|636[cC]69656[eE]742[dD]|Y2xpZW50L|NsaWV
 constexpr std::string_view kPrefix = "client-";
 constexpr std::size_t kNameBytesMax = 42;  // The prefix, two numbers, an escape and one more byte.
 constexpr std::size_t kBeforeBytes = 48;
+
+// Finds the matches of kStarts in order, and skips the padding of values. In every encoding, that
+// repeats itself after four bytes, which no match does.
+class StartSearch {
+ public:
+  StartSearch(const re2::RE2& starts, std::string_view bytes) : starts_(starts), bytes_(bytes) {}
+
+  [[nodiscard]] std::optional<std::size_t> next() {
+    while (at_ < bytes_.size()) {
+      if (at_ >= end_) {
+        while (is_padding(at_)) at_ += kBlockBytes;
+        for (end_ = at_; end_ < bytes_.size() && !is_padding(end_);) end_ += kBlockBytes;
+      }
+      re2::StringPiece match;
+      if (starts_.Match({bytes_.data(), bytes_.size()}, at_,
+                        std::min(end_ + kStartBytesMax, bytes_.size()), re2::RE2::UNANCHORED,
+                        &match, 1)) {
+        const auto begin = static_cast<std::size_t>(match.data() - bytes_.data());
+        at_ = begin + match.size();
+        return begin;
+      }
+      at_ = end_;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  static constexpr std::size_t kBlockBytes = 128;
+  static constexpr std::size_t kStartBytesMax = 14;
+
+  // If so, no match begins in the block at that position.
+  [[nodiscard]] bool is_padding(std::size_t at) const {
+    constexpr std::size_t kPeriod = 4;
+    constexpr std::size_t kCompared = kBlockBytes + kStartBytesMax;
+    return at + kPeriod + kCompared <= bytes_.size() &&
+           bytes_.substr(at, kCompared) == bytes_.substr(at + kPeriod, kCompared);
+  }
+
+  const re2::RE2& starts_;
+  const std::string_view bytes_;
+  std::size_t at_ = 0;
+  std::size_t end_ = 0;  // of the stretch without padding
+};
 
 // The bytes from the start of a match on, as they were before they were encoded.
 struct Decoded {
@@ -114,7 +158,8 @@ bool has_padding(std::string_view bytes, const ValueMatch& match, bool is_plain)
   const std::size_t end = match.begin + match.size_bytes;
   if (end > bytes.size()) return false;
   const std::string_view padding = bytes.substr(0, end).substr(std::min(match.end, end));
-  return (is_plain ? padding.find_first_not_of('.') : padding.find('\0')) == std::string_view::npos;
+  return is_plain ? run_of('.', padding) == padding.size()
+                  : padding.find('\0') == std::string_view::npos;
 }
 
 bool has_key(std::string_view bytes, const Key& key) {
@@ -160,12 +205,10 @@ void ValueFinder::add(const Operation& operation) {
 std::vector<ValueMatch> ValueFinder::find(std::string_view bytes, Medium medium, Ending ending) {
   using namespace value_finding;
   std::vector<ValueMatch> out;
-  re2::StringPiece start;
-  for (std::size_t at = 0;
-       !requests_.empty() && starts_->Match({bytes.data(), bytes.size()}, at, bytes.size(),
-                                            re2::RE2::UNANCHORED, &start, 1);) {
-    const auto begin = static_cast<std::size_t>(start.data() - bytes.data());
-    at = begin + start.size();
+  if (requests_.empty()) return out;
+  StartSearch search(*starts_, bytes);
+  while (const std::optional<std::size_t> start = search.next()) {
+    const std::size_t begin = *start;
     const Decoded decoded = decode(bytes.substr(begin));
     std::string_view rest = decoded.text;
     if (!rest.starts_with(kPrefix)) continue;

@@ -19,6 +19,21 @@ TEST_CASE("json: what is read is written again in one canonical form") {
   CHECK(to_json(Datum::map({Datum::integer(1), Datum::set({})})) == R"({"1":[]})");
 }
 
+TEST_CASE("json: a long string is read and written like a short one, whatever it ends with") {
+  for (std::size_t size = 1'020; size < 1'036; ++size) {
+    const std::string plain(size, '.');
+    for (const char* const rest : {"", "\"", "\\", "\n", "\x1f", "\x7f", "\u00e9", "\"\"x"}) {
+      const Datum text = Datum::text(plain + rest);
+      const Datum whole = Datum::list(
+          {Datum::text("\\\""), text, Datum::text(""), Datum::map({text, Datum::text(plain)})});
+      CHECK(parse_json(to_json(whole)).value() == whole);
+    }
+    CHECK(parse_json("[\"" + plain + "\", x]").error().at == size + 5);
+    CHECK_FALSE(parse_json('"' + plain + "\t\"").has_value());
+    CHECK_FALSE(parse_json('"' + plain).has_value());
+  }
+}
+
 TEST_CASE("json: numbers keep their exact meaning") {
   for (const std::string& number :
        {std::string("1.0"), std::string("1e999"), std::string(400, '9'),

@@ -7,6 +7,7 @@
 
 #include "model/excerpt.hpp"
 #include "model/input_error.hpp"
+#include "model/text/byte_runs.hpp"
 #include "model/text/strings.hpp"
 #include "model/utf8.hpp"
 #include "sim/history/json.hpp"
@@ -57,6 +58,11 @@ bool is_json_pointer(const std::string& text) {
   } catch (const nlohmann::json::exception&) {
     return false;
   }
+}
+
+// The result is `text` itself, or else it refers to `repaired`.
+std::string_view valid_utf8(std::string_view text, std::string& repaired) {
+  return ascii_run(text) == text.size() ? text : repaired = as_utf8(text, "?");
 }
 
 // RFC 6901, 4. None: there is no such part.
@@ -140,7 +146,8 @@ std::optional<ReplyPart> ReplyPart::parse(std::string_view text, Protocol protoc
 
 history::Datum unpacked(const history::Datum& datum) {
   if (!datum.is_text()) return datum;
-  const auto json = history::parse_json(as_utf8(datum.as_text(), "?"));
+  std::string repaired;
+  const auto json = history::parse_json(conditions::valid_utf8(datum.as_text(), repaired));
   return json && (json->is_collection() || json->is_map()) ? *json : datum;
 }
 
@@ -155,9 +162,11 @@ std::string ReplyReader::text() const {
 const std::optional<history::Datum>& ReplyReader::document() {
   if (std::exchange(is_parsed_, true)) return document_;
   if (!response_.content.is_text()) return document_ = response_.content;
-  const std::string text = as_utf8(response_.content.as_text(), "?");
+  std::string repaired;
+  const std::string_view text = conditions::valid_utf8(response_.content.as_text(), repaired);
   auto parsed = history::parse_json(text);
-  if (!parsed) {
+  // Any other text is not JSON for the second parser either.
+  if (!parsed && trimmed(text, " \t\r\n").substr(0, 1).find_first_of("{[\xEF") == 0) {
     reject_deep_json(text, "the server");
     // RFC 8259 allows duplicate names and a byte order mark, unlike the reader of histories.
     const auto lenient = nlohmann::json::parse(text, nullptr, false);
@@ -173,7 +182,7 @@ bool ReplyReader::is_object() const {
 
 bool ReplyReader::is_cut_short() {
   const std::string_view text = trimmed(response_.content.as_text(), " \t\r\n");
-  if (text.find_first_of("{[\"") != 0 || document()) return false;
+  if (text.substr(0, 1).find_first_of("{[\"") != 0 || document()) return false;
   const std::string valid = as_utf8(text, "?");
   const auto parsed = history::parse_json(valid);
   return !parsed && parsed.error().at + 1 >= valid.size();

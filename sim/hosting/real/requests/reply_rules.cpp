@@ -342,6 +342,7 @@ class Reading {
     }
     // A server that encodes only some of its values has a bug, so the first value decides.
     if (seen_ == ValueEncoding::automatic) seen_ = encoding_of_written(text);
+    if (seen_ <= ValueEncoding::plain) return found_value(std::move(text));
     return found_value(decoded(text, seen_).value_or(text + " (not encoded)"));
   }
 

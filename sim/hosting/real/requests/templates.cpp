@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "model/text/byte_runs.hpp"
 #include "model/text/strings.hpp"
 #include "sim/history/json.hpp"
 #include "sim/hosting/json_text.hpp"
@@ -37,6 +38,7 @@ std::string escaped_for(Syntax syntax, std::string_view text, bool in_string) {
       // decode one.
       return percent_encoded(text, "/");
     case Syntax::json: {
+      if (in_string && plain_json_run(text) == text.size()) break;
       const std::string quoted = json_text(text);
       return in_string ? quoted.substr(1, quoted.size() - 2) : quoted;
     }

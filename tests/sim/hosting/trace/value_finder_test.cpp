@@ -109,6 +109,21 @@ TEST_CASE("a value is found in every encoding, and no other value is") {
   }
 }
 
+TEST_CASE("a value is found at every distance from long padding") {
+  for (std::size_t size = 250; size < 450; ++size) {
+    const Operation first = write_of(1, 1, size);
+    const Operation second = write_of(2, 2, size);
+    ValueFinder finder;
+    finder.add(first);
+    finder.add(second);
+    for (const std::string& bytes :
+         encodings_of(std::string(size, '\0') + first.value + second.value + ';')) {
+      CHECK(certain(finder.find(bytes, Medium::network, Ending::closed)) ==
+            Writes{first.id, second.id});
+    }
+  }
+}
+
 TEST_CASE("bytes that stop anywhere give no certain match of a wrong value") {
   for (std::uint32_t seed = 1; seed <= 20; ++seed) {
     Sample sample(seed);
