@@ -20,7 +20,10 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
         done_(std::move(done)),
         keys_(keys_to_read(source.world())),
         began_(source.now()),
-        deadline_(began_ + source.schedule().limits.settle) {}
+        deadline_(began_ + source.schedule().limits.settle) {
+    out_.by_key = std::move(goal_.known);
+    std::erase_if(keys_, [this](const Key& key) { return out_.by_key.contains(key); });
+  }
 
   void go_on() {
     constexpr int kTimeoutsMax = 3;  // of one node, in the last pass
@@ -84,9 +87,9 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
   }
 
   CopySource& source_;
-  const ConvergenceGoal goal_;
+  ConvergenceGoal goal_;
   const std::function<void(const ReplicaReads&)> done_;
-  const std::vector<Key> keys_;
+  std::vector<Key> keys_;
   const MonotonicTime began_;
   const MonotonicTime deadline_;
   ReplicaReads out_;
@@ -99,10 +102,11 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
 
 }  // namespace
 
-void read_replicas(CopySource& source, const ConvergenceGoal& goal,
+void read_replicas(CopySource& source, ConvergenceGoal goal,
                    const std::function<void(const ReplicaReads&)>& done) {
-  source.after(0ns,
-               [reader = std::make_shared<AgreementWait>(source, goal, done)] { reader->go_on(); });
+  source.after(0ns, [reader = std::make_shared<AgreementWait>(source, std::move(goal), done)] {
+    reader->go_on();
+  });
 }
 
 std::vector<Key> keys_to_read(const World& world) {

@@ -19,9 +19,11 @@ struct ConvergenceGoal {
   // Whether every node lists the owners of every key. Otherwise they do so for the first key, for
   // keys that were not settled, and after the deadline.
   bool compares_all_lists = false;
+  // Earlier reads that are still valid. Their keys are not read again.
+  decltype(ReplicaReads::by_key) known{};
 };
 
-void read_replicas(CopySource& source, const ConvergenceGoal& goal,
+void read_replicas(CopySource& source, ConvergenceGoal goal,
                    const std::function<void(const ReplicaReads& reads)>& done);
 
 // The written keys whose values name their writes, which those of counters and sets do not.

@@ -101,15 +101,25 @@ void ReplicaReader::converge(const std::function<void(bool)>& done) {
              return each->value == state.answers.front()->value;
            });
   };
-  read_replicas(*source_, {is_reached, [this] { return may_converge(); }, is_recovering_},
-                [this, done](const ReplicaReads& reads) {
-                  reads_ = reads;
-                  complete(reads_.census);
-                  if (reads.waited && !is_recovering_) note_undecided_wait();
-                  if (!reads.waited && reads.census.down.empty() && checks_replicas())
-                    guard_.on_agreement();
-                  done(is_violated());
-                });
+  ConvergenceGoal goal{is_reached, [this] { return may_converge(); }, is_recovering_};
+  // The checks have judged the first reads of the recovery phase, and have ended before the probes
+  // that followed. Only the count of lost writes needs the keys of those.
+  if (has_final_reads_ && !reads_.waited && !needs_cut()) {
+    goal.known = reads_.by_key;
+    std::erase_if(goal.known, [this](const auto& each) {
+      const KeyHistory& history = *source_->world().history_of(each.first);
+      return each.second.empty() ||
+             history.writes.back().invoked >= each.second.front().read.invoked;
+    });
+  }
+  has_final_reads_ = is_recovering_;
+  read_replicas(*source_, std::move(goal), [this, done](const ReplicaReads& reads) {
+    reads_ = reads;
+    complete(reads_.census);
+    if (reads.waited && !is_recovering_) note_undecided_wait();
+    if (!reads.waited && reads.census.down.empty() && checks_replicas()) guard_.on_agreement();
+    done(is_violated());
+  });
 }
 
 // Later writes may hide what these reads could not decide.

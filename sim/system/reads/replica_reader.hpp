@@ -98,7 +98,8 @@ class ReplicaReader : public RunObserver {
   bool checks_loss_ = false;
   bool checks_agreement_ = false;
   bool is_recovering_ = false;
-  std::string undecided_wait_;  // about the first `wait: converged` without a result
+  bool has_final_reads_ = false;  // The last `converge` was in the recovery phase.
+  std::string undecided_wait_;    // about the first `wait: converged` without a result
   std::optional<MonotonicTime> first_timeout_;  // of a `wait: converged` that the timeline outlived
   std::map<Key, std::vector<NodeId>> owners_;
 };
