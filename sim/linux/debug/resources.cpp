@@ -17,6 +17,8 @@ namespace {
 std::optional<Resource> kind_of(OpenFile& file, std::set<std::string>& seen_paths) {
   if (auto* const socket = dynamic_cast<TcpSocket*>(&file)) {
     if ((socket->readiness() & (EPOLLHUP | EPOLLRDHUP)) != 0) return Resource::closed_socket;
+    // The clients' idle connections come and go, which could hide a slow leak.
+    if (socket->is_kept_by_client()) return std::nullopt;
     return socket->settings().keeps_alive ? Resource::probed_socket : Resource::open_socket;
   }
   if (dynamic_cast<const Socket*>(&file) != nullptr) return Resource::open_socket;

@@ -86,6 +86,12 @@ Outcome OpenFile::write(GuestThread& /*thread*/, const Buffers& /*from*/, int /*
   return -EINVAL;
 }
 
+Attention OpenFile::attention() const {
+  const auto wants_input = [](const EpollEntry* each) { return (each->events & EPOLLIN) != 0; };
+  if (std::ranges::any_of(watchers_, wants_input)) return Attention::event_loop;
+  return std::ranges::any_of(waiters_, &Waiter::is_current) ? Attention::thread : Attention::none;
+}
+
 void OpenFile::await(GuestThread& thread) {
   std::erase_if(waiters_, [](const Waiter& each) { return !each.is_current(); });
   waiters_.push_back(os_.waiter(thread));

@@ -17,6 +17,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "sim/linux/descriptors/attention.hpp"
 #include "sim/linux/kernel/thread.hpp"
 #include "sim/linux/tracer/clock_page.hpp"
 
@@ -153,6 +154,7 @@ class OpenFile {
   // Sends a signal to the owner, if there is one. `details` may be null.
   void signal_owner(int signal, ::siginfo_t* details = nullptr);
 
+  [[nodiscard]] Attention attention() const;
   // The thread is woken by the next `notify`.
   void await(GuestThread& thread);
   // `events`: which may have come true.

@@ -49,15 +49,17 @@ Duration Caller::patience_for(const SystemRequest& request) const {
 }
 
 void Caller::ask(std::vector<Invocation> invocations, const SystemRequest& request) {
-  Sender::Call call{
-      .invocations = invocations, .client = request.id.client, .patience = patience_for(request)};
+  Sender::Call call{.invocations = invocations,
+                    .client = request.id.client,
+                    .patience = patience_for(request),
+                    .is_inspection = request.id.n >= Inspections::kFirstNumber};
   if (!request.redirect.empty()) call.detour = Referral::decode(request.redirect).detour;
   if (request.kind != OperationKind::transaction) invocations.clear();
   call.done = [this, request, functions = std::move(invocations)](Reply reply, bool is_of_before) {
     if (reply.redirect) return redirect(request, reply, is_of_before);
     if (!functions.empty() && !reply.outputs.empty())
       reply.answer->value = FunctionForms::answer_for(functions, reply.outputs);
-    conclude(request, reply);
+    conclude(request, std::move(reply));
   };
   sender_.perform(std::move(call));
 }
@@ -72,6 +74,7 @@ void Caller::ask_for_owners(const RequestForm& form, const std::string& pointer,
                                     .wanted = Invocation::Wanted::output,
                                     .takes_any_output = true}},
                    .patience = patience_for(request),
+                   .is_inspection = true,
                    .done = [this, request, place = fill_template(pointer, Syntax::pointer, values)](
                                const Reply& reply, bool /*is_of_before*/) {
                      if (reply.redirect) return refuse(request, reply.why);
@@ -115,7 +118,7 @@ void Caller::redirect(const SystemRequest& request, const Reply& reply, bool is_
                   {.result = ResultKind::none, .instead = node, .redirect = next.encode()});
 }
 
-void Caller::conclude(const SystemRequest& request, const Reply& reply) {
+void Caller::conclude(const SystemRequest& request, Reply reply) {
   if (!node_.has_programs() && !reply.answer) return;
   if (reply.is_rejected) {
     machine_.log_line({"rejoin: rejected the response to " + to_name(request.id) + ": " + reply.why,
@@ -131,7 +134,7 @@ void Caller::conclude(const SystemRequest& request, const Reply& reply) {
     machine_.log_line({"rejoin: possible input error: " + reply.mismatch.says, reply.mismatch});
   }
   if (request.id.n >= Inspections::kFirstNumber) {
-    SystemAnswer answer = *reply.answer;
+    SystemAnswer& answer = *reply.answer;
     answer.why = reply.why;
     answer.is_unusable = reply.is_rejected;
     return machine_.answer(request, answer);

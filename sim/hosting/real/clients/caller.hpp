@@ -43,7 +43,7 @@ class Caller {
 
  private:
   [[nodiscard]] Duration patience_for(const SystemRequest& request) const;
-  void conclude(const SystemRequest& request, const Reply& reply);
+  void conclude(const SystemRequest& request, Reply reply);
   void redirect(const SystemRequest& request, const Reply& reply, bool is_of_before);
   // Logs each distinct line once, up to a limit. Reports show it with the program's output.
   void note(const std::string& opening, const SystemRequest& request, const Reply& reply);

@@ -21,6 +21,8 @@ struct ClientCommons {
   std::map<OfRole, ValueEncoding> encodings{};  // in which each request has returned values
   std::map<OfRole, std::shared_ptr<const wire::ProtoTypes>> types{};  // by port
   std::map<std::string, Bucket> buckets{};
+  std::size_t request_bytes = 0;  // of all requests so far
+  bool has_overlong_reply = false;
 };
 
 }  // namespace rejoin::sim::real

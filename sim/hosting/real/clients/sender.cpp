@@ -38,7 +38,32 @@ Sender::Sender(GuestNode& node, Network& network, Supervisor& supervisor)
       network_(network),
       supervisor_(supervisor),
       commons_(sender::commons_of(node.cluster())),
-      connections_(node, network) {}
+      connections_(node, network, *commons_) {
+  supervisor.on_change([this] { connections_.release(); });
+}
+
+bool Sender::Attempt::only_reads() const {
+  return !form().is_order && std::ranges::none_of(invocations, has_effect, &Invocation::intent);
+}
+
+Connections::Destination Sender::destination_of(const Attempt& attempt) const {
+  const RequestForm& form = attempt.form();
+  const auto can_share = [](const Invocation& each) { return each.form->can_share_connection(); };
+  // An idle connection could delay a graceful stop.
+  const bool may_stop =
+      sender::is_plain_stream(form) && (form.is_order || supervisor_.is_interfered_with() ||
+                                        node_.cluster().leaving.contains(node_.machine().node()));
+  const RequestUse use = may_stop || !std::ranges::all_of(attempt.invocations, can_share)
+                             ? RequestUse::alone
+                         : !attempt.only_reads() ? RequestUse::write
+                         : attempt.is_inspection ? RequestUse::inspection
+                                                 : RequestUse::read;
+  return {.route = attempt.route,
+          .uses_tls = form.uses_tls(),
+          .client = attempt.client,
+          .is_shared = connections_.shares(form, attempt.route, use),
+          .patience = attempt.patience};
+}
 
 void Sender::perform(Call call) {
   const auto attempt_of = [&](std::vector<Invocation> invocations, bool is_before) {
@@ -46,10 +71,11 @@ void Sender::perform(Call call) {
                     .port = invocations.front().form->port()};
     const bool has_detour = call.detour && call.detour->is_of_before == is_before;
     return std::make_shared<Attempt>(Attempt{std::move(invocations), call.client, call.patience,
-                                             has_detour ? call.detour->route : own});
+                                             has_detour ? call.detour->route : own,
+                                             call.is_inspection});
   };
   const Shared main = attempt_of(std::move(call.invocations), false);
-  main->done = [done = call.done](const Reply& reply) { done(reply, false); };
+  main->done = [done = call.done](Reply reply) { done(std::move(reply), false); };
   if (main->form().before() == nullptr) return send(main);
 
   const Shared before = attempt_of({{.form = main->form().before(),
@@ -60,7 +86,7 @@ void Sender::perform(Call call) {
   before->done = [this, main, done = std::move(call.done)](Reply reply) {
     if (reply.outputs.empty()) {
       reply.why = "`before` failed: " + reply.why;
-      return done(reply, true);
+      return done(std::move(reply), true);
     }
     Invocation& invocation = main->invocations.front();
     invocation = main->form().with_token(invocation, reply.outputs.front());
@@ -84,6 +110,8 @@ void Sender::send(const Shared& attempt) {
   const RequestForm& form = attempt->form();
   // Clients of S3 correct their clocks by the server's, so a wrong clock does not lock them out.
   Sending sending{.route = attempt->route, .unix_seconds = node_.os().wall_now() / 1'000'000'000};
+  const Connections::Destination to = destination_of(*attempt);
+  sending.keeps_connection = to.is_shared;
   if (form.protocol() == Protocol::grpc) {
     sending.types = types_of(form).get();
     if (sending.types == nullptr) return reflect(attempt, std::make_shared<wire::GrpcReflection>());
@@ -93,9 +121,9 @@ void Sender::send(const Shared& attempt) {
     return on_response(attempt, std::move(*known));
   if (auto* const command = std::get_if<CommandExchange>(&exchange))
     return run(attempt, std::move(*command));
-  connections_.send(
-      {attempt->route, form.uses_tls(), attempt->client}, std::move(exchange),
-      [this, attempt](Response response) { on_response(attempt, std::move(response)); });
+  connections_.send(to, std::move(exchange), [this, attempt](Response response) {
+    on_response(attempt, std::move(response));
+  });
 }
 
 void Sender::run(const Shared& attempt, CommandExchange command) {
@@ -140,31 +168,29 @@ void Sender::reflect(const Shared& attempt,
     *result = given;
     return Response{.is_complete = true};
   };
-  connections_.send(
-      {attempt->route, form.uses_tls(), attempt->client}, GrpcExchange{std::move(envelope), keep},
-      [this, attempt, reflection, result](Response response) {
-        if (!*result) {
-          response.meaning = Meaning::refused;
-          return on_response(attempt, std::move(response));
-        }
-        const auto outcome = reflection->on_result(**result);
-        if (!outcome) return reflect(attempt, reflection);
-        auto& types = types_of(attempt->form());
-        if (*outcome && !types) types = **outcome;
-        if (types) return send(attempt);
-        Response failure = Response::unsent("gRPC reflection failed: " + outcome->error().why);
-        failure.first_bytes = response.first_bytes;
-        if (!outcome->error().is_lasting) return on_response(attempt, std::move(failure));
-        // `init` asks other ports in the same run.
-        if (Capture<ReplyLog>::current() != nullptr) {
-          failure.is_complete = failure.is_error = true;
-          failure.code = "UNIMPLEMENTED";
-          return on_response(attempt, std::move(failure));
-        }
-        throw InputError('`' + attempt->form().name() + "` needs the server's types, but " +
-                         outcome->error().why +
-                         ". Name its .proto files with `cluster.system.proto`");
-      });
+  const auto done = [this, attempt, reflection, result](Response response) {
+    if (!*result) {
+      response.meaning = Meaning::refused;
+      return on_response(attempt, std::move(response));
+    }
+    const auto outcome = reflection->on_result(**result);
+    if (!outcome) return reflect(attempt, reflection);
+    auto& types = types_of(attempt->form());
+    if (*outcome && !types) types = **outcome;
+    if (types) return send(attempt);
+    Response failure = Response::unsent("gRPC reflection failed: " + outcome->error().why);
+    failure.first_bytes = response.first_bytes;
+    if (!outcome->error().is_lasting) return on_response(attempt, std::move(failure));
+    // `init` asks other ports in the same run.
+    if (Capture<ReplyLog>::current() != nullptr) {
+      failure.is_complete = failure.is_error = true;
+      failure.code = "UNIMPLEMENTED";
+      return on_response(attempt, std::move(failure));
+    }
+    throw InputError('`' + attempt->form().name() + "` needs the server's types, but " +
+                     outcome->error().why + ". Name its .proto files with `cluster.system.proto`");
+  };
+  connections_.send(destination_of(*attempt), GrpcExchange{std::move(envelope), keep}, done);
 }
 
 // Only one request creates it, because a store may make two buckets of concurrent ones.
@@ -225,11 +251,8 @@ void Sender::record(const Attempt& attempt, const Response& response) const {
 }
 
 void Sender::on_response(const Shared& attempt, Response response) {
-  const bool only_reads =
-      !attempt->form().is_order &&
-      std::ranges::none_of(attempt->invocations, has_effect, &Invocation::intent);
-  if (response.was_idle && node_.has_programs() &&
-      (only_reads || response.meaning == Meaning::refused))
+  if (response.is_doubtful && node_.has_programs() &&
+      (attempt->only_reads() || (!response.is_complete && response.meaning == Meaning::refused)))
     return send(attempt);
   response.mask = [this](std::string_view text) { return node_.mask()(text); };
   if (response.is_complete) answering_ports_.insert(attempt->route.port);
@@ -249,7 +272,7 @@ void Sender::on_response(const Shared& attempt, Response response) {
   for (std::string* const text : {&reply.why, &reply.body, &reply.mismatch.says})
     *text = node_.mask()(*text);
   if (!reply.redirect || node_at(*reply.redirect) != node_.machine().node())
-    return attempt->done(reply);
+    return attempt->done(std::move(reply));
   if (attempt->redirects++ == sender::kRedirectsWithinNodeMax)
     return attempt->done(Reply::of(ResultKind::unavailable, "too many redirects: " + reply.why));
   attempt->route = *reply.redirect;

@@ -30,10 +30,11 @@ class Sender {
   struct Call {
     std::vector<Invocation> invocations{};
     ClientId client{1};
-    Duration patience{};  // after which a command is killed
+    Duration patience{};  // after which a command is killed, and an endless reply is cut off
+    bool is_inspection = false;
     std::optional<Detour> detour{};
     // The reply has a `redirect` only if that leads away from the node.
-    std::function<void(const Reply& reply, bool is_of_before)> done{};
+    std::function<void(Reply reply, bool is_of_before)> done{};
   };
 
   Sender(GuestNode& node, Network& network, Supervisor& supervisor);
@@ -50,14 +51,17 @@ class Sender {
     ClientId client{};
     Duration patience{};
     Route route{};
-    std::function<void(const Reply&)> done{};
+    bool is_inspection = false;
+    std::function<void(Reply)> done{};
     unsigned redirects = 0;  // within this node
     unsigned waits = 0;      // for the bucket
 
     [[nodiscard]] const RequestForm& form() const { return *invocations.front().form; }
+    [[nodiscard]] bool only_reads() const;
   };
   using Shared = std::shared_ptr<Attempt>;
 
+  [[nodiscard]] Connections::Destination destination_of(const Attempt& attempt) const;
   void send(const Shared& attempt);
   void run(const Shared& attempt, CommandExchange command);
   void reflect(const Shared& attempt, const std::shared_ptr<wire::GrpcReflection>& reflection);

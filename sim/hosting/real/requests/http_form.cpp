@@ -117,6 +117,10 @@ class HttpForm final : public RequestForm {
     creation_->rules.name = "the creation of the bucket";
   }
 
+  // The only value that a scenario may give is `close`.
+  [[nodiscard]] bool can_share_connection() const override {
+    return find_header(options().headers, "connection") == nullptr;
+  }
   [[nodiscard]] const RequestForm* bucket_creation() const override { return creation_.get(); }
   [[nodiscard]] std::string bucket() const override {
     return parts_.target.substr(1, parts_.target.find_first_of("/?", 1) - 1);
@@ -131,7 +135,7 @@ class HttpForm final : public RequestForm {
     const Syntax syntax = protocol() == Protocol::s3 ? Syntax::form : Syntax::uri;
     if (sent.target.empty()) sent.target = fill_template(parts_.target, syntax, values);
     const std::string body = fill_template(parts_.body, syntax_, values);
-    wire::Headers headers = headers_for(values, sent, body);
+    wire::Headers headers = headers_for(values, sent, body, sending.keeps_connection);
     if (protocol() == Protocol::s3) {
       const S3Settings& keys = *options().s3;
       const auto signature =
@@ -144,10 +148,11 @@ class HttpForm final : public RequestForm {
     for (const auto& [name, value] : headers) bytes += name + ": " + value + "\r\n";
     const bool needs_content = invocation.wanted != Invocation::Wanted::nothing ||
                                invocation.may_decline || rules.needs_content();
+    bytes.append("\r\n").append(body);
+    const auto reader = std::make_shared<HttpResponseReader>(parts_.method == "HEAD");
     return StreamExchange{
-        .request = bytes + "\r\n" + body,
-        .receive = [this, intent = invocation.intent, needs_content, sent,
-                    reader = std::make_shared<HttpResponseReader>(parts_.method == "HEAD")](
+        .request = std::move(bytes),
+        .receive = [this, intent = invocation.intent, needs_content, sent, reader](
                        std::string_view data, StreamState state) -> std::optional<Response> {
           auto http = reader->receive(data, state);
           if (!http) return std::nullopt;
@@ -158,24 +163,21 @@ class HttpForm final : public RequestForm {
           Response out = response_for(intent, **std::move(http), sent);
           if (coding.empty() || !needs_content || out.meaning != Meaning::success) return out;
           return Response::broken("cannot decode a body in " + excerpt(coding), true);
-        }};
+        },
+        .asks_to_close = !sending.keeps_connection,
+        .lacks_end = [reader] { return reader->lacks_end(); }};
   }
 
  private:
-  // A handshake costs far more than a request, so connections with TLS are kept.
-  [[nodiscard]] bool keeps_connection() const {
-    return uses_tls() && find_header(options().headers, "connection") == nullptr;
-  }
-
   [[nodiscard]] wire::Headers headers_for(const Placeholders& values, const Route& route,
-                                          const std::string& body) const {
+                                          const std::string& body, bool keeps_connection) const {
     wire::Headers out;
     const auto add_default = [&](const char* name, std::string value) {
       if (find_header(options().headers, ascii_lower(name)) == nullptr)
         out.emplace_back(name, std::move(value));
     };
     add_default("Host", route.authority());
-    if (!uses_tls()) add_default("Connection", "close");
+    if (!keeps_connection) add_default("Connection", "close");
     // RFC 9110, 12.5.3: without this, a server may use any coding.
     add_default("Accept-Encoding", "identity");
     for (const auto& [name, value] : options().headers)
@@ -209,19 +211,18 @@ class HttpForm final : public RequestForm {
   [[nodiscard]] Response response_for(Intent intent, HttpResponse http, const Route& sent) const {
     const unsigned status = http.status;
     // S3 has no text around an object, so a line break there is a part of the value.
-    const std::string_view body =
-        protocol() == Protocol::s3 ? http.body : without_line_breaks(http.body);
+    if (protocol() != Protocol::s3) http.body.resize(without_line_breaks(http.body).size());
     Response out{
         .meaning = meaning_of(intent, status),
         .why = std::move(http.status_line),
         .is_complete = true,
         .number = status,
         .headers = std::move(http.headers),
-        .content = status == 204 ? history::Datum() : history::Datum::text(std::string(body)),
+        .content = status == 204 ? history::Datum() : history::Datum::text(std::move(http.body)),
         // RFC 9110, 15.3: the body of a 202 or a 303 describes the request, and is not its result.
         .is_result = status != 202 && (status <= 201 || status >= 400 || !has_effect(intent)),
-        .keeps_connection = http.keeps_connection && keeps_connection()};
-    if (protocol() == Protocol::s3) read_s3_error(intent, body, out);
+        .keeps_connection = http.keeps_connection};
+    if (protocol() == Protocol::s3) read_s3_error(intent, out.content.as_text(), out);
     out.is_error = out.meaning != Meaning::success;
     if (out.meaning < Meaning::refused || !asks_to_repeat(intent, status)) return out;
     const std::string* const location = find_header(out.headers, "location");

@@ -1,5 +1,6 @@
 #include "sim/hosting/real/requests/http_response.hpp"
 
+#include <algorithm>
 #include <boost/beast/http/basic_parser.hpp>
 #include <cstdint>
 #include <utility>
@@ -20,6 +21,7 @@ class HttpResponseReader::Parser final : public boost::beast::http::basic_parser
 
   HttpResponse response;
   bool has_chunk = false;
+  bool announces_close = false;
 
  private:
   using Text = boost::beast::string_view;
@@ -27,6 +29,7 @@ class HttpResponseReader::Parser final : public boost::beast::http::basic_parser
   using Field = boost::beast::http::field;
 
   void on_response_impl(int code, Text reason, int version, Error& /*error*/) override {
+    announces_close = version % 10 == 0;
     response.status = static_cast<unsigned>(code);
     response.status_line = "HTTP/1." + std::to_string(version % 10) + ' ' + std::to_string(code);
     if (!reason.empty()) (response.status_line += ' ').append(reason.data(), reason.size());
@@ -35,6 +38,8 @@ class HttpResponseReader::Parser final : public boost::beast::http::basic_parser
     if (is_header_done()) return;  // older versions of Beast report trailers here
     const std::string_view text(value.data(), value.size());
     response.headers.emplace_back(ascii_lower({name.data(), name.size()}), text);
+    if (field == Field::connection && ascii_lower(text).find("close") != std::string::npos)
+      announces_close = true;
     if (field == Field::content_encoding || field == Field::transfer_encoding) {
       const std::string coding = ascii_lower(text);
       if (!coding.empty() && coding != "identity" && coding != "chunked") response.coding = coding;
@@ -55,8 +60,10 @@ class HttpResponseReader::Parser final : public boost::beast::http::basic_parser
   void on_request_impl(boost::beast::http::verb /*verb*/, Text /*method*/, Text /*target*/,
                        int /*version*/, Error& /*error*/) override {}
   void on_header_impl(Error& /*error*/) override {}
-  void on_body_init_impl(const boost::optional<std::uint64_t>& /*length*/,
-                         Error& /*error*/) override {}
+  void on_body_init_impl(const boost::optional<std::uint64_t>& length, Error& /*error*/) override {
+    constexpr std::uint64_t kReservedBytesMax = 4U << 20U;
+    response.body.reserve(std::min(length.value_or(0), kReservedBytesMax));
+  }
   void on_finish_impl(Error& /*error*/) override {}
   // Only newer versions of Beast declare this function, so it cannot be marked `override`.
 #pragma GCC diagnostic push
@@ -74,8 +81,7 @@ HttpResponseReader::~HttpResponseReader() = default;
 
 std::optional<HttpResponseReader::Result> HttpResponseReader::receive(std::string_view data,
                                                                       StreamState state) {
-  received_bytes_ += data.size();
-  if (received_bytes_ > kReplyBytesMax) return Result(tl::unexpect, "the response is too long");
+  has_data_ = has_data_ || !data.empty();
   append(data);
   if (auto result = parse_pending()) return result;
   if (state == StreamState::open) return std::nullopt;
@@ -84,10 +90,14 @@ std::optional<HttpResponseReader::Result> HttpResponseReader::receive(std::strin
       !parser_->content_length()) {
     return Result(std::move(parser_->response));
   }
-  return Result(
-      tl::unexpect,
-      std::string("the connection was ") + (state == StreamState::closed ? "closed" : "reset") +
-          (received_bytes_ == 0 ? " without a response" : " in the middle of a response"));
+  return Result(tl::unexpect,
+                std::string("the connection was ") +
+                    (state == StreamState::closed ? "closed" : "reset") +
+                    (has_data_ ? " in the middle of a response" : " without a response"));
+}
+
+bool HttpResponseReader::lacks_end() const {
+  return parser_->is_header_done() && parser_->need_eof() && !parser_->announces_close;
 }
 
 // RFC 9112, 2.2: LF alone may end the status line and the fields. Beast accepts only CRLF.

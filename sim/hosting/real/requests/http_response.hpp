@@ -35,7 +35,9 @@ class HttpResponseReader {
   using Result = tl::expected<HttpResponse, std::string>;
   // As Exchange::receive.
   [[nodiscard]] std::optional<Result> receive(std::string_view data, StreamState state);
-  [[nodiscard]] bool has_data() const { return received_bytes_ != 0; }
+  [[nodiscard]] bool has_data() const { return has_data_; }
+  // As StreamExchange::lacks_end.
+  [[nodiscard]] bool lacks_end() const;
 
  private:
   class Parser;
@@ -45,7 +47,7 @@ class HttpResponseReader {
   const bool is_head_;
   std::unique_ptr<Parser> parser_;
   std::string pending_;  // not yet consumed by the parser
-  std::size_t received_bytes_ = 0;
+  bool has_data_ = false;
   std::string header_tail_;  // the last four bytes of the header so far
 };
 

@@ -47,6 +47,7 @@ class Scan {
  public:
   explicit Scan(std::string_view bytes) : rest_(bytes) {}
   [[nodiscard]] bool is_malformed() const { return is_malformed_; }
+  [[nodiscard]] std::size_t bytes_left() const { return rest_.size(); }
 
   // None: the item is incomplete or malformed.
   [[nodiscard]] std::optional<Item> next() {
@@ -118,17 +119,49 @@ std::optional<Route> redirect_in(std::string_view error, const Route& sent) {
       .host = host.empty() ? sent.host : ascii_lower(host), .port = *port, .asking = code == "ASK"};
 }
 
+constexpr const char* kMalformed = "the reply is not in the Redis protocol";
 constexpr std::string_view kAsking = "*1\r\n$6\r\nASKING\r\n";
 
-// For a reply that `scan` could not finish. None: more may come.
-std::optional<Response> unfinished(const Scan& scan, std::size_t received_bytes,
-                                   StreamState state) {
-  if (scan.is_malformed() || received_bytes > kReplyBytesMax)
-    return Response::broken("the reply is not in the Redis protocol", true);
-  if (state == StreamState::open) return std::nullopt;
-  return Response::broken("the connection ended without a complete reply",
-                          received_bytes != 0 && state == StreamState::closed);
-}
+// Collects the replies to some commands. It looks at each item once, however the bytes arrive.
+class Replies {
+ public:
+  explicit Replies(std::size_t count) : items_left_(count), items_(count) {}
+
+  // True once all are complete.
+  [[nodiscard]] bool add(std::string_view data) {
+    // A parsed item takes far more memory than its few bytes.
+    constexpr std::uint64_t kItemsMax = 1'000'000;
+    bytes_ += data;
+    Scan scan(std::string_view(bytes_).substr(scanned_));
+    for (; items_left_ != 0; --items_left_) {
+      const std::optional<Item> item = scan.next();
+      if (scan.is_malformed()) problem_ = kMalformed;
+      if (!item) return false;
+      scanned_ = bytes_.size() - scan.bytes_left();
+      if (item->type != '*' || item->is_nil()) continue;
+      items_left_ += static_cast<std::uint64_t>(item->number);
+      if ((items_ += static_cast<std::uint64_t>(item->number)) <= kItemsMax) continue;
+      problem_ = "the reply has more than a million elements";
+      return false;
+    }
+    return true;
+  }
+  // After `add` has returned false. None: more may come.
+  [[nodiscard]] std::optional<Response> failure(StreamState state) const {
+    if (problem_ != nullptr) return Response::broken(problem_, true);
+    if (state == StreamState::open) return std::nullopt;
+    return Response::broken("the connection ended without a complete reply",
+                            !bytes_.empty() && state == StreamState::closed);
+  }
+  [[nodiscard]] std::string_view bytes() const { return bytes_; }
+
+ private:
+  std::string bytes_;
+  std::size_t scanned_ = 0;
+  std::uint64_t items_left_;
+  std::uint64_t items_;
+  const char* problem_ = nullptr;
+};
 
 class RedisForm final : public RequestForm {
  public:
@@ -146,10 +179,18 @@ class RedisForm final : public RequestForm {
         .request = prelude(sending.route) + bytes,
         .receive = [this, all = std::vector(invocations.begin(), invocations.end()),
                     route = sending.route,
-                    received = std::string()](std::string_view data, StreamState state) mutable {
-          received += data;
-          return read(all, route, received, state);
+                    replies = Replies(prelude_size(sending.route) + reply_count(invocations))](
+                       std::string_view data, StreamState state) mutable {
+          return replies.add(data) ? read(all, route, replies.bytes()) : replies.failure(state);
         }};
+  }
+
+  // These commands change the state of their connection, or depend on its earlier commands.
+  [[nodiscard]] bool can_share_connection() const override {
+    return !command_.ends_with("subscribe") && command_.find('{') == std::string::npos &&
+           !is_any_of(command_, {"asking", "auth", "client", "hello", "monitor", "multi", "psync",
+                                 "quit", "readonly", "replconf", "reset", "script", "select",
+                                 "sync", "wait", "waitaof", "watch"});
   }
 
  private:
@@ -166,9 +207,11 @@ class RedisForm final : public RequestForm {
       out += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
     return route.asking ? out.append(kAsking) : out;
   }
-  // False until their replies are complete.
-  [[nodiscard]] bool skip_prelude(Scan& scan, const Route& sent) const {
-    return (options().auth.empty() || scan.next()) && (!sent.asking || scan.next());
+  [[nodiscard]] std::size_t prelude_size(const Route& sent) const {
+    return (options().auth.empty() ? 0U : 1U) + (sent.asking ? 1U : 0U);
+  }
+  [[nodiscard]] static std::size_t reply_count(std::span<const Invocation> invocations) {
+    return invocations.size() == 1 ? 1 : invocations.size() + 2;
   }
 
   [[nodiscard]] std::string command(const Invocation& invocation) const {
@@ -182,20 +225,19 @@ class RedisForm final : public RequestForm {
   }
 
   [[nodiscard]] std::optional<Response> read(const std::vector<Invocation>& invocations,
-                                             const Route& sent, std::string_view received,
-                                             StreamState state) const {
-    const std::size_t count = invocations.size() == 1 ? 1 : invocations.size() + 2;
+                                             const Route& sent, std::string_view received) const {
+    const std::size_t count = reply_count(invocations);
     Scan scan(received);
-    if (!skip_prelude(scan, sent)) return unfinished(scan, received.size(), state);
     std::vector<Whole> replies;
-    while (replies.size() < count) {
+    for (std::size_t n = 0; n < prelude_size(sent) + count; ++n) {
       auto next = scan.next_whole();
-      if (!next) return unfinished(scan, received.size(), state);
-      replies.push_back(*std::move(next));
+      if (!next) return Response::broken(kMalformed, true);
+      if (n >= prelude_size(sent)) replies.push_back(*std::move(next));
     }
     Response out = count > 1 ? response_of_exec(invocations, replies, sent)
                              : response_for(invocations.front(), replies.front(), sent);
-    out.keeps_connection = uses_tls() && out.is_complete;
+    // After a failed transaction or ASKING, the connection may still have their state.
+    out.keeps_connection = out.is_complete && !sent.asking && scan.bytes_left() == 0;
     return out;
   }
 

@@ -59,6 +59,9 @@ struct StreamExchange {
   // Takes the bytes that have arrived since the last call. None: more are needed, which is only
   // possible while the stream is open. Do not call it again after it has returned a response.
   std::function<std::optional<Response>(std::string_view data, StreamState state)> receive{};
+  bool asks_to_close = false;  // The server is to close the connection after its reply.
+  // Whether the reply has begun, has no length, and does not announce that the connection ends.
+  std::function<bool()> lacks_end = [] { return false; };
 };
 struct GrpcExchange {
   wire::GrpcCall call{};
@@ -85,6 +88,7 @@ struct Sending {
   Route route{};
   std::int64_t unix_seconds = 0;            // for signatures
   const wire::ProtoTypes* types = nullptr;  // for gRPC
+  bool keeps_connection = false;            // The client may send another request on it.
 };
 
 class RequestForm {
@@ -102,6 +106,8 @@ class RequestForm {
   // request does not fit the types of a gRPC server.
   [[nodiscard]] virtual Exchange begin(std::span<const Invocation> invocations,
                                        const Sending& sending) const = 0;
+  // False if the request needs a connection of its own.
+  [[nodiscard]] virtual bool can_share_connection() const { return true; }
   // Why it does not fit these types, as a clause. Empty: it does.
   [[nodiscard]] virtual std::string misfit(const wire::ProtoTypes& /*types*/) const { return {}; }
   // gRPC: a call with the metadata of this request, but without a method and a message.

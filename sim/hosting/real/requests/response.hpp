@@ -21,7 +21,7 @@
 
 namespace rejoin::sim::real {
 
-// A longer reply is treated as malformed.
+// No reply may be longer, whatever the clients have written.
 inline constexpr std::size_t kReplyBytesMax = std::size_t{256} << 20U;
 
 enum class Protocol : std::uint8_t { http, s3, redis, grpc, command };
@@ -54,8 +54,8 @@ struct Response {
   bool is_rejected = false;            // The server has responded, and that is of no use.
   std::optional<Route> redirect{};     // It had no effect, and is to be repeated there.
   std::string first_bytes{};           // of the connection, for ReplyLog
-  bool was_idle =
-      false;  // It was sent on an idle connection, which the server may just have closed.
+  // It may be an effect of reusing the connection, such as one that the server has just closed.
+  bool is_doubtful = false;
 
   // The rest is set only for a complete, valid reply.
   bool is_complete = false;
@@ -66,9 +66,9 @@ struct Response {
   history::Datum content{};          // a text, except for Redis; nil: the status says there is none
   std::string errors{};              // the standard error of a command
   bool is_result = true;             // False if the content only describes the request.
-  const wire::ProtoMethod* method = nullptr;  // whose response the content is
-  std::vector<Response> parts{};              // of a Redis transaction, for each command
-  bool keeps_connection = false;
+  const wire::ProtoMethod* method = nullptr;            // whose response the content is
+  std::vector<Response> parts{};                        // of a Redis transaction, for each command
+  bool keeps_connection = false;                        // The server expects another request on it.
   std::function<std::string(std::string_view)> mask{};  // hides secrets; it may be empty
 
   // The beginning of a text of the server, for messages, which must not cut a secret in two.

@@ -29,10 +29,9 @@ void LeaderWatch::ask() {
     supervisor_.note_probe("took longer than `every`");
   }
   const std::uint64_t round = ++round_;
-  caller_.probe(*request_, request_->protocol() == Protocol::command ? probe_.every : 0ns,
-                [this, round](const Caller::Probed& result) {
-                  conclude(round, result.has_succeeded, result.text);
-                });
+  caller_.probe(*request_, probe_.every, [this, round](const Caller::Probed& result) {
+    conclude(round, result.has_succeeded, result.text);
+  });
 }
 
 void LeaderWatch::conclude(std::uint64_t round, bool has_succeeded, std::string_view output) {

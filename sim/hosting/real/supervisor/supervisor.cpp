@@ -178,6 +178,7 @@ bool Supervisor::is_about_to_start(const std::string& process) const {
 }
 
 bool Supervisor::start(const std::string& name) {
+  on_change_();
   const auto pid = node_.os().spawn(node_.command_of(commands().at(name)));
   if (!pid) node_.on_failure({"not-started", pid.error()});
   services_[name] = {.pid = pid.value_or(0)};
@@ -404,6 +405,7 @@ void Supervisor::run(const std::shared_ptr<Errand>& errand) {
 
 void Supervisor::leave(const std::shared_ptr<Errand>& errand) {
   node_.cluster().leaving.insert(node_.machine().node());
+  node_.after(0ns, on_change_);
   // The operator watches a plain command like any other.
   if (node_.options().sharding.leave == RequestSpec{.command = errand->command, .before = {}})
     return run(errand);
@@ -472,6 +474,7 @@ bool Supervisor::signal(const std::string& process, const std::string& signal, s
     is_sent = true;
     service.signals.push_back({number, step, node_.now() + supervising::kShutdownMax.count()});
     node_.after(0ns, [this, pid = service.pid, number] {
+      on_change_();
       GuestProcess* const target = node_.os().find_process(pid);
       // No wrapper can pass SIGSTOP on.
       if (target == nullptr || number == SIGSTOP || number == SIGCONT)

@@ -42,6 +42,8 @@ class Supervisor final : public Operable {
 
   // Calls `launched` once the processes have been started, and after each revival of one.
   void launch(std::function<void(bool is_revival)> launched);
+  // Calls `listener` in an event of the node, before a process starts or is asked to end.
+  void on_change(std::function<void()> listener) { on_change_ = std::move(listener); }
   // All processes have been killed.
   void forget();
   // False if the process is none of its own.
@@ -118,6 +120,7 @@ class Supervisor final : public Operable {
   const std::function<Stage()> readiness_;
   const Request send_leave_;
   std::function<void(bool)> launched_;
+  std::function<void()> on_change_ = [] {};
   StartOrder order_{node_, *this, [this] { return readiness_() == Stage::ready; }};
   std::map<std::string, Service> services_;
   std::map<std::string, Restarts> restarts_;

@@ -299,6 +299,11 @@ std::uint64_t Tcp::reset_connections(NodeId peer) {
 
 // ---- Driving -------------------------------------------------------------------------------
 
+const ControlBlock* Tcp::other_end(const ControlBlock& block) const {
+  const auto found = connections_.find({block.remote, block.binding.local});
+  return found == connections_.end() ? nullptr : found->second.get();
+}
+
 void Tcp::commit(ControlBlock& block) {
   if (network_.is_silent()) return;
   update(block);

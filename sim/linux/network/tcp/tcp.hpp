@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/linux/descriptors/attention.hpp"
 #include "sim/linux/network/network.hpp"
 #include "sim/linux/network/ports.hpp"
 #include "sim/linux/network/socket.hpp"
@@ -31,6 +32,9 @@ class TcpOwner {
   virtual ~TcpOwner() = default;
   // See Connection::take_events(). It may use any connection.
   virtual void on_events(std::uint32_t events) = 0;
+  [[nodiscard]] virtual Attention attention_to_input() const { return Attention::none; }
+  // Whether it is a client of the simulator that holds the connection open for later requests.
+  [[nodiscard]] virtual bool keeps_for_reuse() const { return false; }
 };
 
 // A connection with its addresses (RFC 9293, 3.3.1). Call Tcp::commit() after changing one.
@@ -72,6 +76,8 @@ class Tcp {
   // Where the simulator's clients reach a listener on that port, if they can. They run on the same
   // host as a machine that shares localhost.
   [[nodiscard]] std::optional<Endpoint> entrance(std::uint16_t port, bool is_ipv6 = false) const;
+  // Null unless both ends of the connection are on this machine.
+  [[nodiscard]] const ControlBlock* other_end(const ControlBlock& block) const;
   // `8080, 9000`, or `none`.
   [[nodiscard]] std::string open_ports() const;
   // Ends the connections to a node as a reset would, and returns their number. Their sockets learn

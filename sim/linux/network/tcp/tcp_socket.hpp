@@ -36,6 +36,11 @@ class TcpSocket final : public InetSocket, private TcpOwner {
   Outcome control(GuestThread& thread, unsigned request, std::uint64_t argument) override;
   Outcome linger(GuestThread& thread) override;
 
+  [[nodiscard]] bool is_kept_by_client() const {
+    const ControlBlock* const other = tcp_.other_end(*block_);
+    return other != nullptr && other->owner != nullptr && other->owner->keeps_for_reuse();
+  }
+
   // ---- For Tcp, of a listener ----
   [[nodiscard]] const PortBinding& binding() const { return binding_; }
   [[nodiscard]] const tcp::Settings& settings() const { return block_->settings; }
@@ -49,6 +54,7 @@ class TcpSocket final : public InetSocket, private TcpOwner {
   enum class Phase : std::uint8_t { unconnected, connecting, connected };
 
   void on_events(std::uint32_t events) override;
+  [[nodiscard]] Attention attention_to_input() const override { return attention(); }
   void on_options_changed() override;
   [[nodiscard]] std::size_t unsent_bytes() const override { return block_->unacknowledged(); }
 

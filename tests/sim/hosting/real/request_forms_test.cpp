@@ -264,6 +264,8 @@ TEST_CASE("answers of Redis") {
     CHECK(get(reply) == "absent");
   }
   CHECK(get("$5\r\nhel") == "waits");
+  CHECK(get("*1000\r\n:1\r\n") == "waits");
+  CHECK(get("*9223372036854775807\r\n:1\r\n") == "refused");
   CHECK(get(":1\r\n") == "refused");
   CHECK(set("+OK\r\n") == "ok");
   for (const char* const reply : {"", "+OK", "$5\r\nhel", "$1\r\nhel\r\n", "$x\r\n", "$-2\r\n",

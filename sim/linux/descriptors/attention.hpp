@@ -1,0 +1,14 @@
+#pragma once
+
+#include <cstdint>
+
+namespace rejoin::sim::real {
+
+// The way in which a program waits for input on a file.
+enum class Attention : std::uint8_t {
+  none,
+  thread,      // A thread is blocked on it, as in read(2) or poll(2).
+  event_loop,  // An epoll instance would report the input.
+};
+
+}  // namespace rejoin::sim::real
