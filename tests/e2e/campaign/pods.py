@@ -166,15 +166,17 @@ class Pods(Case):
         self.release()
         self.assertIn("1..1.chunk`, which ran different code: `node.py ", self.finish(master, 2))
 
-    def assert_inconclusive(self, why):
-        for name in ("junit.xml", "github.txt", "campaign.sarif", "campaign.html"):
-            self.assertRegex((self.found / name).read_text(), 'inconclusive(?!":false)', name)
+    def assert_inconclusive(self, why, kind="inconclusive"):
+        marks = {"junit.xml": f'<failure type="{kind}"', "github.txt": f"title={kind}",
+                 "campaign.sarif": '"ruleId": ?"inconclusive"', "campaign.html": '"inconclusive":true'}
+        for name, mark in marks.items():
+            self.assertRegex((self.found / name).read_text(), mark, name)
             self.assertIn(why, (self.found / name).read_text(), name)
 
     def test_a_campaign_without_any_chunk_passes_in_no_report(self):
         (self.top / "hold").touch()
         self.rejoin(1, *WORDS, *ON, "--max-time=100ms")
-        self.assert_inconclusive("no chunk had finished")
+        self.assert_inconclusive("no chunk had finished", "unknown")
 
     def test_a_failure_that_only_a_node_saw_is_no_pass(self):
         # What a program imports is not part of a campaign's key.
