@@ -106,7 +106,7 @@ bool Timeline::postpones(std::size_t step) {
 // ---- For others ----------------------------------------------------------------------------
 
 bool Timeline::awaits_end_of_fault() const {
-  return std::ranges::any_of(steps_, &State::lasts);
+  return !lasting_.empty();
 }
 
 bool Timeline::awaits_exit(NodeId node) const {

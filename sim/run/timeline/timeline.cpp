@@ -119,7 +119,8 @@ void Timeline::dismiss() {
 void Timeline::schedule(std::size_t step, MonotonicTime at) {
   if (steps_[step].phase == Phase::waiting && is_spare(step)) --spare_;
   steps_[step].phase = Phase::scheduled;
-  steps_[step].due = at;
+  scheduled_.erase({std::exchange(steps_[step].due, at), step});
+  scheduled_.emplace(at, step);
   steps_[step].has_yielded = false;
   control_at(at, step, 0, 0);
 }
@@ -161,14 +162,20 @@ void Timeline::on_control(std::uint64_t id) {
   kernel_.control_last(id, static_cast<std::uint32_t>(step));
 }
 
+bool Timeline::is_earlier_step_due(std::size_t step) const {
+  // The first entry of each instant has the lowest index.
+  for (auto first = scheduled_.begin(); first != scheduled_.end() && first->first <= kernel_.now();
+       first = scheduled_.upper_bound({first->first, steps_.size()})) {
+    if (first->second < step) return true;
+  }
+  return false;
+}
+
 // Invariant 5. The events of one instant come in a random order.
 bool Timeline::must_yield(std::size_t step) const {
   const MonotonicTime now = kernel_.now();
-  for (std::size_t s = 0; s < steps_.size(); ++s) {
-    const State& other = steps_[s];
-    if (other.lasts && other.expires <= now) return true;
-    if (s < step && other.phase == Phase::scheduled && other.due <= now) return true;
-  }
+  if ((!lasting_.empty() && lasting_.begin()->first <= now) || is_earlier_step_due(step))
+    return true;
   // A machine starts a program again in an event of its own.
   const auto* const inject = std::get_if<action::Inject>(&schedule_.timeline[step].action);
   if (last_end_ == now && inject != nullptr &&
@@ -183,11 +190,12 @@ bool Timeline::must_yield(std::size_t step) const {
 void Timeline::fire(std::size_t step) {
   const Step& what = schedule_.timeline[step];
   steps_[step].phase = Phase::fired;
+  scheduled_.erase({steps_[step].due, step});
   observers_.notify(&RunObserver::on_fired, schedule_.timeline[step]);
-  for (std::size_t s = 0; s < steps_.size(); ++s) {
-    const auto* when = std::get_if<trigger::When>(&schedule_.timeline[s].trigger);
-    if (when != nullptr && steps_[s].phase == Phase::waiting &&
-        when->what == trigger::When::What::started && when->text == what.label) {
+  for (const std::size_t s : watching_) {
+    const auto& when = std::get<trigger::When>(schedule_.timeline[s].trigger);
+    if (steps_[s].phase == Phase::waiting && when.what == trigger::When::What::started &&
+        when.text == what.label) {
       schedule(s, kernel_.now());
     }
   }
@@ -252,6 +260,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   acting_ = step;
   State& state = steps_[step];
   state.injection = fault->inject(site);
+  if (state.injection.end) in_force_.insert(step);
   if (fault->describe_end != nullptr) state.injection.ending = fault->describe_end(targets.said);
   state.injection.nodes = std::move(injected.nodes);
   has_injected_ = has_injected_ || fault->of_nodes || !fault->claims.empty();
@@ -265,6 +274,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   if (state.injection.touched == 0) {
     if (state.injection.end) state.injection.end();
     state.injection = {};
+    in_force_.erase(step);
     return;
   }
   if (!inject.lasts || !state.injection.end) return;
@@ -272,6 +282,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   ++awaited_;
   const MonotonicTime now = kernel_.now();
   state.expires = *inject.lasts > kForever - now ? kForever : now + *inject.lasts;
+  lasting_.emplace(state.expires, step);
   plan(step, state.expires, {.run = [this, step] { expire(step); }}, state.acts_planned + 1);
 }
 
@@ -285,25 +296,25 @@ void Timeline::take_back(std::size_t step) {
   State& state = steps_[step];
   if (!state.injection.end) return;
   acting_ = step;
+  in_force_.erase(step);
   std::exchange(state.injection.end, {})();
   state.taken_back = true;
   last_end_ = kernel_.now();
   if (std::exchange(state.lasts, false)) --awaited_;
+  lasting_.erase({state.expires, step});
   const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);
   kernel_.publish({},
                   fact::FaultEnded{.fault = inject.fault, .label = schedule_.timeline[step].label});
 }
 
 void Timeline::take_back_cuts() {
-  for (std::size_t step = 0; step < steps_.size(); ++step) {
-    if (steps_[step].injection.end && traits_of(schedule_.timeline[step]).ended_by_heal)
-      take_back(step);
+  for (const std::size_t step : std::vector(in_force_.begin(), in_force_.end())) {
+    if (traits_of(schedule_.timeline[step]).ended_by_heal) take_back(step);
   }
 }
 
 void Timeline::take_back_all() {
-  for (std::size_t step = 0; step < steps_.size(); ++step) {
-    if (!steps_[step].injection.end) continue;
+  for (const std::size_t step : std::vector(in_force_.begin(), in_force_.end())) {
     const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);
     if (inject.lasts || !Faults::find(inject.fault)->stays) take_back(step);
   }
@@ -403,10 +414,9 @@ bool Timeline::is_out_for_good(NodeId node) const {
   const Address client = kernel_.address_of(ClientId(1));
   const bool is_unreachable =
       !kernel_.is_up(host) || kernel_.is_cut(client, host) || kernel_.is_cut(host, client);
-  for (std::size_t step = 0; step < steps_.size(); ++step) {
+  for (const std::size_t step : in_force_) {
     const State& state = steps_[step];
-    if (!state.injection.end || state.lasts || std::ranges::count(state.injection.nodes, node) == 0)
-      continue;
+    if (state.lasts || std::ranges::count(state.injection.nodes, node) == 0) continue;
     const FaultTraits traits = traits_of(schedule_.timeline[step]);
     const bool is_pause = !traits.ended_by_heal && !traits.ended_by_start;
     if (traits.is_outage && (is_unreachable || is_pause)) return true;
@@ -518,81 +528,6 @@ void Timeline::watch(MonotonicTime at, const FactSource& source, const Fact& fac
   } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
     count_down(abandoned->operation);
   }
-}
-
-bool Timeline::has_faults() const {
-  for (std::size_t step = 0; step < steps_.size(); ++step) {
-    if (steps_[step].injection.end && !traits_of(schedule_.timeline[step]).ended_by_start)
-      return true;
-  }
-  return false;
-}
-
-std::uint64_t Timeline::done_by(std::size_t step) const {
-  return sim::done_by(steps_[step].injection, kernel_);
-}
-
-std::string Timeline::why_unfinished(std::size_t step) const {
-  const State& state = steps_[step];
-  if (state.obstacles.empty() || !state.injection.open_orders) return {};
-  const Step& what = schedule_.timeline[step];
-  const FaultTraits order = traits_of(what);
-  for (const NodeId node : state.injection.open_orders()) {
-    const std::optional<std::string>& first = state.obstacles.at(node);
-    if (!first) continue;
-    std::string why = obstacle_to_order(order, node, {schedule_, kernel_, world_}).value_or("");
-    if (why.empty()) {
-      why =
-          "nothing stands in its way now, but " + how_order_lapses(order, node, state.due, world_);
-      if (!first->empty()) why += "; when it was given, " + *first;
-    }
-    return name_of_order(order, node) + " has begun but not finished: " + why;
-  }
-  return {};
-}
-
-bool Timeline::has_due_order() const {
-  for (std::size_t step = 0; step < steps_.size(); ++step) {
-    const auto* const inject = std::get_if<action::Inject>(&schedule_.timeline[step].action);
-    if (!steps_[step].injection.open_orders || inject == nullptr || inject->may_miss) continue;
-    const FaultTraits order = traits_of(*inject);
-    for (const NodeId node : steps_[step].injection.open_orders()) {
-      if (order.removes_member &&
-          obstacle_to_order(order, node, {schedule_, kernel_, world_}) == "")
-        return true;
-    }
-  }
-  return false;
-}
-
-bool Timeline::stuck(MonotonicTime now, Duration patience) const {
-  if (operations_open_ != 0 || awaited_ != 0 || standing_ != 0) return false;
-  bool late = false;
-  for (std::size_t s = 0; s < steps_.size(); ++s) {
-    const bool quiet = std::holds_alternative<trigger::Quiet>(schedule_.timeline[s].trigger);
-    const Phase phase = steps_[s].phase;
-    if (phase == Phase::scheduled && !quiet) return false;  // its time will come
-    const bool waits = (phase == Phase::waiting && !is_spare(s)) || phase == Phase::scheduled;
-    if (waits && now - steps_[s].reached > patience) late = true;
-  }
-  return late;
-}
-
-MonotonicTime Timeline::patient_until(MonotonicTime now, Duration patience) const {
-  MonotonicTime since = now;
-  for (const State& state : steps_) {
-    if (state.phase == Phase::waiting || state.phase == Phase::scheduled)
-      since = std::min(since, state.reached);
-  }
-  return since + std::min(patience, kForever - since);
-}
-
-std::vector<std::size_t> Timeline::unfired() const {
-  std::vector<std::size_t> out;
-  for (std::size_t s = 0; s < steps_.size(); ++s) {
-    if (steps_[s].phase < Phase::fired) out.push_back(s);
-  }
-  return out;
 }
 
 }  // namespace rejoin::sim

@@ -28,7 +28,9 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "model/facts.hpp"
@@ -110,6 +112,7 @@ class Timeline final : public Agenda {
 
  private:
   enum class Phase : std::uint8_t { unreached, waiting, scheduled, fired, completed, dismissed };
+  using TimedSteps = std::set<std::pair<MonotonicTime, std::size_t>>;
   struct Act {
     std::function<void()> run{};
     bool awaited = false;
@@ -146,6 +149,7 @@ class Timeline final : public Agenda {
   [[nodiscard]] bool is_spare(std::size_t step) const;
   void schedule(std::size_t step, MonotonicTime at);
   void check_quiet(std::size_t step, Duration length);
+  [[nodiscard]] bool is_earlier_step_due(std::size_t step) const;
   [[nodiscard]] bool must_yield(std::size_t step) const;
   void fire(std::size_t step);
   // ---- inspected_steps.cpp ----
@@ -188,6 +192,10 @@ class Timeline final : public Agenda {
   Events events_;
   Workload workload_;
   std::vector<State> steps_;
+  // These three index `steps_`, so that no step has to look at all others.
+  TimedSteps scheduled_;            // by State::due
+  TimedSteps lasting_;              // by State::expires
+  std::set<std::size_t> in_force_;  // Their injections have an `end`.
   std::vector<std::size_t> watching_;  // steps that wait for a fact, or did at the last; ascending
   std::vector<Watcher> watchers_;
   std::map<std::string, std::size_t> by_label_;
