@@ -5,7 +5,7 @@
 #include <map>
 #include <tuple>
 
-#include "model/excerpt.hpp"
+#include "model/text/value_excerpt.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/run/sections.hpp"
 
@@ -30,7 +30,7 @@ std::string at_level(const Operation& read) {
 std::string answer(const Operation& read) {
   switch (read.result) {
     case ResultKind::value:
-      return "answered " + excerpt(read.value, "\"") + " for " + read.key;
+      return "answered " + value_excerpt(read.value, "\"") + " for " + read.key;
     case ResultKind::not_found:
       return "answered NOT FOUND for " + read.key;
     case ResultKind::unavailable:
@@ -81,10 +81,11 @@ std::string should_have(const RunRecord& record, const ReadRecord& read) {
   const Operation& op = read.operation;
   if (read.expected_value.empty()) return {};
   const Operation* missed = write_of(record, op.key, read.expected_value);
-  if (missed == nullptr) return "It should have answered " + excerpt(read.expected_value) + ".";
+  if (missed == nullptr)
+    return "It should have answered " + value_excerpt(read.expected_value) + ".";
   const std::string through =
       missed->served_by.is_none() ? "" : " through " + to_name(missed->served_by);
-  return "It should have answered " + excerpt(read.expected_value, "\"") + ", written" + through +
+  return "It should have answered " + value_excerpt(read.expected_value, "\"") + ", written" + through +
          " at " + to_seconds_text(missed->invoked) + ".";
 }
 

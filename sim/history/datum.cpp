@@ -4,8 +4,8 @@
 #include <memory>
 #include <numeric>
 
-#include "model/excerpt.hpp"
 #include "model/text/strings.hpp"
+#include "model/text/value_excerpt.hpp"
 #include "sim/history/json.hpp"
 
 namespace rejoin::sim::history {
@@ -125,11 +125,12 @@ std::string to_plain(const Datum& datum) {
 std::string to_brief(const Datum& datum) {
   constexpr std::size_t kWhole = 80;
   constexpr std::size_t kAtEachEnd = 3;
-  if (datum.is_text() && datum.as_text().size() > kWhole) return excerpt(datum.as_text(), "\"");
+  if (datum.is_text() && datum.as_text().size() > kWhole)
+    return value_excerpt(datum.as_text(), "\"");
   std::string out = to_edn(datum);
   const std::span<const Datum> items = datum.items();
   if (out.size() <= kWhole) return out;
-  if (!datum.is_collection() || items.size() <= 2 * kAtEachEnd) return excerpt(out);
+  if (!datum.is_collection() || items.size() <= 2 * kAtEachEnd) return value_excerpt(out);
   const bool is_list = datum.kind() == Datum::Kind::list;
   out = is_list ? "[" : "#{";
   for (const Datum& item : items.first(kAtEachEnd)) out += to_brief(item) + ' ';

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "model/check.hpp"
-#include "model/excerpt.hpp"
 #include "model/listing.hpp"
+#include "model/text/value_excerpt.hpp"
 #include "model/value_name.hpp"
 #include "sim/history/history.hpp"
 
@@ -23,7 +23,7 @@ std::string level_text(Consistency level) {
 
 std::string request_text(const Operation& operation) {
   if (operation.kind == OperationKind::transaction) {
-    return "invokes " + excerpt(operation.value) + " (" + to_name(operation.id) + ")";
+    return "invokes " + value_excerpt(operation.value) + " (" + to_name(operation.id) + ")";
   }
   std::string out = "invokes ";
   out += to_name(operation.kind);
@@ -56,7 +56,7 @@ std::string result_text(const Operation& operation) {
 }  // namespace
 
 std::string quoted(const Value& value) {
-  return excerpt(value, "\"");
+  return value_excerpt(value, "\"");
 }
 
 Evidence& Evidence::add(MonotonicTime at, std::string_view who, std::string_view what) {

@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "model/excerpt.hpp"
 #include "model/listing.hpp"
+#include "model/text/value_excerpt.hpp"
 #include "sim/history/json.hpp"
 #include "sim/history/linearizability/appends.hpp"
 #include "sim/history/linearizability/search.hpp"
@@ -152,7 +152,7 @@ class Explanation {
  private:
   [[nodiscard]] std::string value_text(const Datum& value) const {
     if (value.is_nil() || (rules_.has_texts && value.as_text().empty())) return "nothing";
-    return rules_.is_run() ? to_brief(value) : excerpt(to_plain(value), "`");
+    return rules_.is_run() ? to_brief(value) : value_excerpt(to_plain(value), "`");
   }
 
   [[nodiscard]] std::string when(MonotonicTime time, std::uint64_t line) const {
