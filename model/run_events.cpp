@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <numeric>
 #include <utility>
 
 namespace rejoin {
@@ -12,28 +13,56 @@ namespace {
 // rather than its data.
 constexpr std::size_t kRoutineShare = 50;
 
-struct Priority {
-  bool routine = false;
-  std::int64_t distance = 0;
-  std::size_t index = 0;
+// Ranks rows: the lower the number, the more relevant. It is fast for times that ascend.
+class RowRanker {
+ public:
+  explicit RowRanker(const std::vector<MonotonicTime>& marks) : marks_(marks) {}
 
-  friend auto operator<=>(const Priority&, const Priority&) = default;
+  std::uint64_t of(bool is_routine, MonotonicTime at) {
+    while (after_ != 0 && marks_[after_ - 1] >= at) --after_;
+    while (after_ != marks_.size() && marks_[after_] < at) ++after_;
+    Duration distance = Duration::max();
+    if (after_ != marks_.size()) distance = marks_[after_] - at;
+    if (after_ != 0) distance = std::min(distance, at - marks_[after_ - 1]);
+    return static_cast<std::uint64_t>(distance.count()) | (is_routine ? 1ULL << 63U : 0U);
+  }
+
+ private:
+  const std::vector<MonotonicTime>& marks_;
+  std::size_t after_ = 0;  // the first mark that is not before the previous row
 };
 
-// Keeps the `limit` best ranked rows, in their order; how many go.
-template <class Row>
-std::uint64_t keep_best(std::vector<Row>& rows, std::vector<Priority> order, std::size_t limit) {
+// Returns the indices of the `limit` rows with the lowest ranks. Earlier rows win ties.
+template <class Row, class RankOf>
+std::vector<std::uint32_t> best_rows(const std::vector<Row>& rows, std::size_t limit,
+                                     RankOf rank_of) {
+  std::vector<std::uint32_t> out(std::min(limit, rows.size()));
+  if (rows.size() <= limit) {
+    std::iota(out.begin(), out.end(), 0U);
+    return out;
+  }
+  std::vector<std::uint64_t> ranks(rows.size());
+  std::ranges::transform(rows, ranks.begin(), rank_of);
+  std::vector<std::uint64_t> order = ranks;
   const auto end = order.begin() + static_cast<std::ptrdiff_t>(limit);
   std::nth_element(order.begin(), end, order.end());
-  const std::uint64_t gone = rows.size() - limit;
-  order.erase(end, order.end());
-  std::stable_sort(order.begin(), order.end(),
-                   [](const Priority& a, const Priority& b) { return a.index < b.index; });
-  std::vector<Row> kept;
-  kept.reserve(limit);
-  for (const Priority& each : order) kept.push_back(std::move(rows[each.index]));
-  rows = std::move(kept);
-  return gone;
+  const std::uint64_t worst = *end;
+  auto ties = std::count(order.begin(), end, worst);
+  for (std::uint32_t row = 0, kept = 0; kept < limit; ++row) {
+    if (ranks[row] < worst || (ranks[row] == worst && ties-- > 0)) out[kept++] = row;
+  }
+  return out;
+}
+
+// Returns the number of rows that it has removed.
+template <class Row>
+std::uint64_t keep_rows(std::vector<Row>& rows, const std::vector<std::uint32_t>& indices) {
+  for (std::size_t i = 0; i < indices.size(); ++i) {
+    if (indices[i] != i) rows[i] = std::move(rows[indices[i]]);
+  }
+  const std::uint64_t removed = rows.size() - indices.size();
+  rows.resize(indices.size());
+  return removed;
 }
 
 }  // namespace
@@ -73,27 +102,30 @@ std::uint64_t join(std::vector<RunEvents::NodeSpan>& spans, std::size_t most) {
   return gone;
 }
 
-void thin(RunEvents& events, const EventLimits& limits, const std::vector<MonotonicTime>& marks) {
-  std::vector<Priority> order;
+EventSelection most_relevant(const RunEvents& events, const EventLimits& limits,
+                             const std::vector<MonotonicTime>& marks) {
+  std::vector<std::size_t> counts(events.kinds.size());
   if (events.messages.size() > limits.messages) {
-    std::vector<std::size_t> counts(events.kinds.size());
     for (const RunEvents::Message& message : events.messages) ++counts[message.kind];
-    for (std::size_t i = 0; i < events.messages.size(); ++i) {
-      const RunEvents::Message& message = events.messages[i];
-      const bool of_cluster =
-          message.purpose == Purpose::membership || message.purpose == Purpose::consensus;
-      const bool many = counts[message.kind] * kRoutineShare > events.messages.size();
-      order.push_back({of_cluster && many, distance_to(marks, message.sent), i});
-    }
-    events.hidden.messages += keep_best(events.messages, std::exchange(order, {}), limits.messages);
   }
-  if (events.facts.size() > limits.facts) {
-    for (std::size_t i = 0; i < events.facts.size(); ++i) {
-      const RunEvents::FactRow& fact = events.facts[i];
-      order.push_back({fact.routine, distance_to(marks, fact.at), i});
-    }
-    events.hidden.facts += keep_best(events.facts, std::move(order), limits.facts);
-  }
+  RowRanker ranker(marks);
+  const auto of_message = [&](const RunEvents::Message& message) {
+    const bool of_cluster =
+        message.purpose == Purpose::membership || message.purpose == Purpose::consensus;
+    const bool many = counts[message.kind] * kRoutineShare > events.messages.size();
+    return ranker.of(of_cluster && many, message.sent);
+  };
+  const auto of_fact = [&](const RunEvents::FactRow& fact) {
+    return ranker.of(fact.routine, fact.at);
+  };
+  return {.messages = best_rows(events.messages, limits.messages, of_message),
+          .facts = best_rows(events.facts, limits.facts, of_fact)};
+}
+
+void thin(RunEvents& events, const EventLimits& limits, const std::vector<MonotonicTime>& marks) {
+  const EventSelection kept = most_relevant(events, limits, marks);
+  events.hidden.messages += keep_rows(events.messages, kept.messages);
+  events.hidden.facts += keep_rows(events.facts, kept.facts);
 }
 
 }  // namespace rejoin

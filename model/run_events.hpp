@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/bytes.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
@@ -24,6 +25,26 @@
 #include "model/time.hpp"
 
 namespace rejoin {
+
+// The text of a message or a fact. Most rows are never shown, so a row may keep only the encoding.
+class EventText {
+ public:
+  using Decoder = std::string (*)(ByteView encoded);
+
+  EventText() = default;
+  explicit EventText(std::string text) : bytes_(std::move(text)) {}
+  EventText(ByteView encoded, Decoder decoder)
+      : bytes_(reinterpret_cast<const char*>(encoded.data()), encoded.size()), decoder_(decoder) {}
+
+  // Decodes on every call.
+  [[nodiscard]] std::string str() const {
+    return decoder_ == nullptr ? bytes_ : decoder_(as_bytes(bytes_));
+  }
+
+ private:
+  std::string bytes_;
+  Decoder decoder_ = nullptr;
+};
 
 struct RunEvents {
   static constexpr std::uint32_t kNone = 0xffffffff;
@@ -42,7 +63,7 @@ struct RunEvents {
     std::uint32_t key = kNone;     // of keys
     std::uint64_t send_event = 0;  // the event of the sender in which it was sent
     std::uint64_t arrive_event = 0;
-    std::uint32_t text = 0;             // of strings: decoded
+    EventText text{};
     std::uint64_t serial = 0;           // how many were sent before; kept when others are left out
     std::vector<RequestId> requests{};  // of clients, which its fields name
   };
@@ -51,10 +72,10 @@ struct RunEvents {
     std::uint64_t event = 0;
     std::uint32_t host = kNone;  // of hosts; none: the world
     std::uint32_t kind = 0;      // of fact_kinds
-    std::uint32_t text = 0;      // of strings
-    std::uint32_t key = kNone;   // of keys
-    bool routine = false;        // told by other lists, or again and again
-    NodeId removed{};            // the member that this host removes as the leader
+    EventText text{};
+    std::uint32_t key = kNone;  // of keys
+    bool routine = false;       // told by other lists, or again and again
+    NodeId removed{};           // the member that this host removes as the leader
   };
   struct NodeSpan {
     MonotonicTime from{};
@@ -119,7 +140,6 @@ struct RunEvents {
   std::vector<std::string> kinds;
   std::vector<std::string> fates;  // the first: delivered
   std::vector<std::string> keys;
-  std::vector<std::string> strings;
   std::vector<std::string> fact_kinds;
   std::vector<Message> messages;
   std::vector<FactRow> facts;
@@ -136,9 +156,16 @@ struct EventLimits {
   std::size_t messages = 0;
   std::size_t facts = 0;
 };
-// Leaves out what is above the limits: first what is sent or told again and again, and of that what
-// is farthest from any of `marks` (faults, steps, violations; in order of time). Strings that
-// nothing names any more stay in their list.
+// Indices of messages and of facts, in ascending order.
+struct EventSelection {
+  std::vector<std::uint32_t> messages;
+  std::vector<std::uint32_t> facts;
+};
+// Selects as many rows as the limits allow. Routine rows are left out first, and among rows of one
+// class those that are farthest from any of `marks` (faults, steps, violations; in order of time).
+[[nodiscard]] EventSelection most_relevant(const RunEvents& events, const EventLimits& limits,
+                                           const std::vector<MonotonicTime>& marks);
+// Removes the rows that most_relevant does not select, and counts them in `hidden`.
 void thin(RunEvents& events, const EventLimits& limits, const std::vector<MonotonicTime>& marks);
 
 // Joins spans of a node that begin in one stretch of time, of which there are `most` in all, and

@@ -119,7 +119,7 @@ class SequenceDiagram {
   [[nodiscard]] const Operation* transaction_of(const RunEvents::Message& m) const {
     const std::string& kind = events_.kinds[m.kind];
     if (kind != "ClientRequest" && kind != "ClientReply") return nullptr;
-    const auto named = index_.named_in(events_.strings[m.text]);
+    const auto named = index_.named_in(m.text.str());
     return named.empty() ? nullptr : named.front();
   }
 

@@ -2,8 +2,10 @@
 #include <map>
 #include <optional>
 
+#include "model/text/json_writer.hpp"
 #include "reports/export/pictures.hpp"
 #include "reports/json.hpp"
+#include "reports/run/page_rows.hpp"
 #include "reports/run/run_page.hpp"
 #include "sim/history/transport.hpp"
 
@@ -19,10 +21,6 @@ constexpr std::uint32_t kFirstPurposeThread = 3;
 // Process 0 is the kernel's to Perfetto.
 constexpr std::uint32_t kFirstProcess = 1;
 
-// The format counts in microseconds.
-double us(std::int64_t time_ns) {
-  return static_cast<double>(time_ns) / 1000.0;
-}
 std::uint32_t process_of(std::uint32_t host) {
   return host + kFirstProcess;
 }
@@ -43,23 +41,34 @@ class Writer {
         events_(events),
         world_(process_of(static_cast<std::uint32_t>(events.hosts.size()))) {}
 
-  Json take() {
+  std::string take() {
+    out_.open_object().key("traceEvents").open_array();
     name_all();
     write_messages();
     write_facts();
     write_states();
     write_operations();
     write_steps();
-    return std::move(out_);
+    out_.close_array().key("displayTimeUnit").text("ns").key("otherData").open_object();
+    out_.key("scenario").text(record_.scenario).key("seed").number(record_.seed);
+    out_.key("digest").text(to_hex(record_.digest));
+    out_.key("messages left out").number(events_.hidden.messages);
+    out_.key("facts left out").number(events_.hidden.facts);
+    return out_.close_object().close_object().take() += '\n';
   }
 
  private:
-  void name(std::string_view what, std::uint32_t process, std::uint32_t thread, Json args) {
-    out_.push_back({{"ph", "M"},
-                    {"name", what},
-                    {"pid", process},
-                    {"tid", thread},
-                    {"args", std::move(args)}});
+  // Opens the object of an event. The format counts in microseconds.
+  JsonWriter& event(std::string_view phase, std::string_view name, std::uint32_t process,
+                    std::uint32_t thread, std::int64_t at_ns) {
+    out_.open_object().key("ph").text(phase).key("name").text(name).key("pid").number(process);
+    return out_.key("tid").number(thread).key("ts").thousandths(at_ns);
+  }
+
+  void name(std::string_view what, std::uint32_t process, std::uint32_t thread, const Json& args) {
+    out_.open_object().key("ph").text("M").key("name").text(what);
+    out_.key("pid").number(process).key("tid").number(thread);
+    out_.key("args").open_object().members_of(dumped(args)).close_object().close_object();
   }
 
   void name_all() {
@@ -90,15 +99,16 @@ class Writer {
     }
     std::ranges::stable_sort(slices, {}, &Slice::at);
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<std::size_t>> threads;
-    std::map<std::uint64_t, std::int64_t> sent;  // by serial
+    std::vector<std::int64_t> sent(events_.messages.size());
     for (std::size_t i = 0; i < slices.size(); ++i) {
       Slice& slice = slices[i];
       const RunEvents::Message& message = *slice.message;
+      std::int64_t& sent_at = sent[static_cast<std::size_t>(&message - events_.messages.data())];
       auto& thread =
           threads[{slice.arrives ? message.to : message.from, thread_of(message.purpose)}];
       if (!thread.empty()) slice.at = std::max(slice.at, slices[thread.back()].at + 1);
-      if (slice.arrives) slice.at = std::max(slice.at, sent[message.serial] + 1);
-      if (!slice.arrives) sent[message.serial] = slice.at;
+      if (slice.arrives) slice.at = std::max(slice.at, sent_at + 1);
+      if (!slice.arrives) sent_at = slice.at;
       thread.push_back(i);
     }
     for (const auto& [where, list] : threads) {
@@ -116,50 +126,34 @@ class Writer {
     const RunEvents::Message& message = *slice.message;
     const std::string& kind = events_.kinds[message.kind];
     const std::string& other = events_.hosts[slice.arrives ? message.from : message.to];
-    out_.push_back({{"ph", "X"},
-                    {"name", kind + (slice.arrives ? " from " : " to ") + other},
-                    {"cat", to_name(message.purpose)},
-                    {"pid", process},
-                    {"tid", thread},
-                    {"ts", us(slice.at)},
-                    {"dur", us(length)},
-                    {"args",
-                     {{"message", events_.strings[message.text]},
-                      {"bytes", message.bytes},
-                      {"fate", events_.fates[message.fate]},
-                      {"event", slice.arrives ? message.arrive_event : message.send_event}}}});
+    event("X", kind + (slice.arrives ? " from " : " to ") + other, process, thread, slice.at);
+    out_.key("cat").text(to_name(message.purpose)).key("dur").thousandths(length);
+    out_.key("args").open_object().key("message").text(message.text.str());
+    out_.key("bytes").number(message.bytes).key("fate").text(events_.fates[message.fate]);
+    out_.key("event").number(slice.arrives ? message.arrive_event : message.send_event);
+    out_.close_object().close_object();
     if (!message.arrived) return;
-    Json flow = {{"ph", slice.arrives ? "f" : "s"},
-                 {"name", kind},
-                 {"cat", "message"},
-                 {"id", message.serial + 1},
-                 {"pid", process},
-                 {"tid", thread},
-                 {"ts", us(slice.at)}};
-    if (slice.arrives) flow["bp"] = "e";
-    out_.push_back(std::move(flow));
+    event(slice.arrives ? "f" : "s", kind, process, thread, slice.at);
+    out_.key("cat").text("message").key("id").number(message.serial + 1);
+    if (slice.arrives) out_.key("bp").text("e");
+    out_.close_object();
   }
 
   // On its thread: Perfetto puts what is global, or of a process, on a track of its own without a
-  // name.
-  void instant(std::string name, std::uint32_t process, std::uint32_t thread, MonotonicTime at,
-               Json args) {
-    out_.push_back({{"ph", "i"},
-                    {"name", std::move(name)},
-                    {"pid", process},
-                    {"tid", thread},
-                    {"ts", us(ns(at))},
-                    {"s", "t"},
-                    {"args", std::move(args)}});
+  // name. This leaves the event and its arguments open.
+  JsonWriter& instant(std::string_view name, std::uint32_t process, std::uint32_t thread,
+                      MonotonicTime at) {
+    return event("i", name, process, thread, ns(at)).key("s").text("t").key("args").open_object();
   }
 
   void write_facts() {
     for (const RunEvents::FactRow& fact : events_.facts) {
       const bool world = fact.host == RunEvents::kNone;
       if (fact.routine && !world) continue;
-      instant(world ? events_.strings[fact.text] : events_.fact_kinds[fact.kind],
-              world ? world_ : process_of(fact.host), kFactThread, fact.at,
-              {{"fact", events_.strings[fact.text]}, {"event", fact.event}});
+      const std::string text = fact.text.str();
+      instant(world ? text : events_.fact_kinds[fact.kind], world ? world_ : process_of(fact.host),
+              kFactThread, fact.at);
+      out_.key("fact").text(text).key("event").number(fact.event).close_object().close_object();
     }
   }
 
@@ -169,29 +163,25 @@ class Writer {
       for (std::size_t i = 0; i < spans.size();) {
         std::size_t next = i + 1;
         while (next < spans.size() && spans[next].what.state == spans[i].what.state) ++next;
-        out_.push_back({{"ph", "X"},
-                        {"name", to_name(spans[i].what.state)},
-                        {"cat", "state"},
-                        {"pid", process_of(node)},
-                        {"tid", kStateThread},
-                        {"ts", us(ns(spans[i].from))},
-                        {"dur", us(ns(spans[next - 1].to) - ns(spans[i].from))}});
+        event("X", to_name(spans[i].what.state), process_of(node), kStateThread, ns(spans[i].from));
+        out_.key("cat").text("state");
+        out_.key("dur").thousandths(ns(spans[next - 1].to) - ns(spans[i].from)).close_object();
         i = next;
       }
       for (const RunEvents::NodeSpan& span : spans) {
-        counter("missing keys", node, span.from,
-                {{"stale", span.what.stale_keys}, {"missing", span.what.missing_keys}});
-        counter("keys", node, span.from, {{"keys", span.what.keys}});
+        counter("missing keys", node, span.from).key("stale").number(span.what.stale_keys);
+        out_.key("missing").number(span.what.missing_keys).close_object().close_object();
+        counter("keys", node, span.from).key("keys").number(span.what.keys);
+        out_.close_object().close_object();
       }
     }
   }
 
-  void counter(const char* name, std::uint32_t node, MonotonicTime at, Json args) {
-    out_.push_back({{"ph", "C"},
-                    {"name", name},
-                    {"pid", process_of(node)},
-                    {"ts", us(ns(at))},
-                    {"args", std::move(args)}});
+  // This leaves the event and its arguments open.
+  JsonWriter& counter(const char* name, std::uint32_t node, MonotonicTime at) {
+    out_.open_object().key("ph").text("C").key("name").text(name);
+    out_.key("pid").number(process_of(node)).key("ts").thousandths(ns(at));
+    return out_.key("args").open_object();
   }
 
   void write_operations() {
@@ -199,65 +189,51 @@ class Writer {
     for (const Operation& operation : record_.history) {
       const std::uint32_t process = process_of(events_.nodes + operation.id.client.value - 1);
       const bool stale = events_.stale_reads.contains(operation.id);
-      Json begin = {{"ph", "b"},
-                    {"cat", "operation"},
-                    {"name", std::string(to_name(operation.kind)) + " " + operation.key +
-                                 (stale ? " (stale)" : "")},
-                    {"id", ++id},
-                    {"pid", process},
-                    {"tid", kFactThread},
-                    {"ts", us(ns(operation.invoked))},
-                    {"args",
-                     {{"id", to_name(operation.id)},
-                      {"value", operation.value},
-                      {"result", result_name(operation)},
-                      {"stale", stale}}}};
-      if (operation.kind == OperationKind::transaction) {
-        const sim::history::Op op = sim::history::op_of(operation);
-        begin["name"] = sim::history::to_text(op);
-        begin["args"] = {{"id", to_name(operation.id)},
-                         {"model", sim::history::workload_of(operation)},
-                         {"result", sim::history::to_name(op.outcome)}};
+      std::optional<sim::history::Op> op;
+      if (operation.kind == OperationKind::transaction) op = sim::history::op_of(operation);
+      const std::string name = op ? sim::history::to_text(*op)
+                                  : std::string(to_name(operation.kind)) + " " + operation.key +
+                                        (stale ? " (stale)" : "");
+      event("b", name, process, kFactThread, ns(operation.invoked));
+      out_.key("cat").text("operation").key("id").number(++id);
+      out_.key("args").open_object().key("id").text(to_name(operation.id));
+      if (op) {
+        out_.key("model").text(sim::history::workload_of(operation));
+        out_.key("result").text(sim::history::to_name(op->outcome));
+      } else {
+        out_.key("value").text(shown_value(operation.value));
+        out_.key("result").text(result_name(operation)).key("stale").boolean(stale);
       }
-      Json end = begin;
-      end["ph"] = "e";
-      end["ts"] = us(ns(operation.returned.value_or(record_.virtual_end)));
-      end.erase("args");
-      out_.push_back(std::move(begin));
-      out_.push_back(std::move(end));
+      out_.close_object().close_object();
+      event("e", name, process, kFactThread, ns(operation.returned.value_or(record_.virtual_end)));
+      out_.key("cat").text("operation").key("id").number(id).close_object();
     }
   }
 
   void write_steps() {
     for (const Transition& step : record_.transitions) {
-      instant(step.label + ": " + step.what, world_, kStateThread, step.at, Json::object());
+      instant(step.label + ": " + step.what, world_, kStateThread, step.at);
+      out_.close_object().close_object();
     }
     for (const Violation& violation : record_.violations) {
       const std::uint32_t process =
           violation.node.is_none() ? world_ : process_of(violation.node.value - 1);
-      instant(violation.invariant + " broken", process, kFactThread, violation.at,
-              {{"says", violation.says}, {"expected", violation.expected}});
+      instant(violation.invariant + " broken", process, kFactThread, violation.at);
+      out_.key("says").text(violation.says).key("expected").boolean(violation.expected);
+      out_.close_object().close_object();
     }
   }
 
   const RunRecord& record_;
   const RunEvents& events_;
   std::uint32_t world_;
-  Json out_ = Json::array();
+  JsonWriter out_;
 };
 
 }  // namespace
 
 std::string perfetto_json(const RunRecord& record, const RunEvents& events) {
-  Json out;
-  out["traceEvents"] = Writer(record, events).take();
-  out["displayTimeUnit"] = "ns";
-  out["otherData"] = {{"scenario", record.scenario},
-                      {"seed", record.seed},
-                      {"digest", to_hex(record.digest)},
-                      {"messages left out", events.hidden.messages},
-                      {"facts left out", events.hidden.facts}};
-  return dumped(out) + "\n";
+  return Writer(record, events).take();
 }
 
 }  // namespace rejoin::reports

@@ -77,11 +77,11 @@ std::string shiviz_log(const RunRecord& record, RunEvents events, const ShivizLi
   for (const Item& item : items_of(events)) {
     if (item.order == 1) {
       const RunEvents::FactRow& fact = events.facts[item.index];
-      log.add(fact.host, nullptr, events.strings[fact.text]);
+      log.add(fact.host, nullptr, fact.text.str());
       continue;
     }
     const RunEvents::Message& message = events.messages[item.index];
-    const std::string& text = events.strings[message.text];
+    const std::string text = message.text.str();
     if (item.order == 0) {
       log.add(message.to, &sent[message.serial], "receives " + text);
       continue;

@@ -1,11 +1,13 @@
 #include "reports/run/page_incident.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "model/flat_map.hpp"
 #include "model/partition_map.hpp"
 #include "model/records/value_trace.hpp"
 #include "model/text/cause_text.hpp"
@@ -144,8 +146,8 @@ Json cut_json(const RunEvents::Cut* cut) {
 }
 
 // The letters are those of Latencies in data.ts.
-char outcome_letter(const Operation& operation, const RunEvents& events) {
-  if (events.stale_reads.contains(operation.id)) return 's';
+char outcome_letter(const Operation& operation, bool is_stale) {
+  if (is_stale) return 's';
   if (!operation.returned) return 'n';
   if (operation.kind == OperationKind::transaction) {
     const sim::history::Outcome outcome = sim::history::op_of(operation).outcome;
@@ -154,31 +156,6 @@ char outcome_letter(const Operation& operation, const RunEvents& events) {
   }
   if (operation.result == ResultKind::none) return 'n';
   return operation.result == ResultKind::unavailable ? 'f' : 'o';
-}
-
-// If there are too many, every n-th operation of each outcome stays, so a rare outcome keeps all.
-Json latencies_json(const RunRecord& record, const RunEvents& events, std::size_t most,
-                    Json& hidden) {
-  std::string letters;
-  std::map<char, std::size_t> counts;
-  for (const Operation& each : record.history) letters += outcome_letter(each, events);
-  for (const char letter : letters) ++counts[letter];
-  std::map<char, std::size_t> seen;
-  Json gaps = Json::array();
-  Json took = Json::array();
-  std::string outcomes;
-  std::int64_t last_us = 0;
-  for (std::size_t i = 0; i < letters.size(); ++i) {
-    const std::size_t stride = (counts[letters[i]] + most - 1) / most;
-    if (seen[letters[i]]++ % stride != 0) continue;
-    const Operation& operation = record.history[i];
-    const std::int64_t invoked_us = ns(operation.invoked) / 1000;
-    gaps.push_back(invoked_us - std::exchange(last_us, invoked_us));
-    took.push_back((operation.returned.value_or(operation.invoked) - operation.invoked) / 1us);
-    outcomes += letters[i];
-  }
-  hidden["latencies"] = letters.size() - outcomes.size();
-  return {{"gap_us", std::move(gaps)}, {"took_us", std::move(took)}, {"outcomes", outcomes}};
 }
 
 Json log_json(const RunRecord& record, const std::vector<MonotonicTime>& marks, std::size_t most,
@@ -247,6 +224,48 @@ Json causes_json(const RunRecord& record, const RunEvents& events,
   return out;
 }
 
+std::vector<bool> stale_flags(const RunRecord& record, const RunEvents& events) {
+  FlatMap<bool, RequestId> stale;
+  for (const auto& [id, read] : events.stale_reads) stale[id] = true;
+  std::vector<bool> out(record.history.size());
+  for (std::size_t i = 0; i < record.history.size(); ++i) {
+    if (stale.find(record.history[i].id) != nullptr) out[i] = true;
+  }
+  return out;
+}
+
+// If there are too many, every n-th operation of each outcome stays, so a rare outcome keeps all.
+std::size_t write_latencies(JsonWriter& out, const RunRecord& record,
+                            const std::vector<bool>& is_stale, std::size_t most) {
+  using ByLetter = std::array<std::size_t, 26>;
+  const auto index_of = [](char letter) { return static_cast<std::size_t>(letter - 'a'); };
+  std::string letters;
+  ByLetter counts{};
+  for (const Operation& each : record.history) {
+    letters += page_incident::outcome_letter(each, is_stale[letters.size()]);
+    ++counts[index_of(letters.back())];
+  }
+  ByLetter seen{};
+  std::string outcomes;
+  std::vector<std::int64_t> took_us;
+  std::int64_t last_us = 0;
+  out.key("latencies").open_object().key("gap_us").open_array();
+  for (std::size_t i = 0; i < letters.size(); ++i) {
+    const std::size_t outcome = index_of(letters[i]);
+    if (seen[outcome]++ % ((counts[outcome] + most - 1) / most) != 0) continue;
+    const Operation& operation = record.history[i];
+    const std::int64_t invoked = ns(operation.invoked);
+    out.number(invoked / 1000 - last_us);
+    last_us = invoked / 1000;
+    took_us.push_back(operation.returned ? (ns(*operation.returned) - invoked) / 1000 : 0);
+    outcomes += letters[i];
+  }
+  out.close_array().key("took_us").open_array();
+  for (const std::int64_t each : took_us) out.number(each);
+  out.close_array().key("outcomes").text(outcomes).close_object();
+  return outcomes.size();
+}
+
 void add_incident(Json& page, const RunRecord& record, const RunEvents& events,
                   const std::set<Key>& keys, const std::vector<MonotonicTime>& marks,
                   const PageLimits& limits) {
@@ -260,7 +279,6 @@ void add_incident(Json& page, const RunRecord& record, const RunEvents& events,
       events.cuts, [](const RunEvents::Cut& each) { return each.from; }, symptoms, limits.faults);
   page["cuts"] = array_of(cuts, page_incident::cut_json);
   hidden["cuts"] = events.hidden.cuts + events.cuts.size() - cuts.size();
-  page["latencies"] = page_incident::latencies_json(record, events, limits.latencies, hidden);
   page["log"] = page_incident::log_json(record, marks, limits.log_lines, hidden);
   page["hidden"].update(hidden);
 }

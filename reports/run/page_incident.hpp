@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "model/run_events.hpp"
+#include "model/text/json_writer.hpp"
 #include "reports/json.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/run/run_page.hpp"
@@ -20,6 +21,14 @@ namespace rejoin::reports {
 // `events` must still have all its messages.
 [[nodiscard]] Json causes_json(const RunRecord& record, const RunEvents& events,
                                const std::vector<RunFailure>& failures);
+
+// Returns for each operation of the history whether it is a stale read.
+[[nodiscard]] std::vector<bool> stale_flags(const RunRecord& record, const RunEvents& events);
+
+// Writes the member `latencies`, with at most `most` operations of each outcome. Returns their
+// total number.
+std::size_t write_latencies(JsonWriter& out, const RunRecord& record,
+                            const std::vector<bool>& is_stale, std::size_t most);
 
 // Adds the other parts to `page`, and counts what they leave out in its `hidden`. `keys` are those
 // whose operations the page has, and `marks` are the moments that matter.

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <string_view>
 #include <vector>
 
 #include "model/check.hpp"
+#include "model/flat_map.hpp"
 #include "model/listing.hpp"
 #include "model/release.hpp"
 #include "reports/diagram.hpp"
@@ -13,6 +15,7 @@
 #include "reports/metric.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/run/page_incident.hpp"
+#include "reports/run/page_rows.hpp"
 #include "reports/run/page_values.hpp"
 #include "reports/run/transactions.hpp"
 #include "reports/run/units.hpp"
@@ -23,14 +26,15 @@ namespace rejoin::reports {
 
 namespace {
 
-std::int64_t index_or_none(std::uint32_t index) {
-  return index == RunEvents::kNone ? -1 : std::int64_t{index};
-}
 // An ordered object copies all that it holds whenever it grows: its keys cannot be moved.
-Json with_room(Json object = Json::object()) {
+Json with_room(Json object) {
   constexpr std::size_t kMembersMax = 64;
   object.get_ref<Json::object_t&>().reserve(kMembersMax);
   return object;
+}
+
+std::string name_or_empty(RequestId id) {
+  return id.is_none() ? "" : to_name(id);
 }
 
 std::string_view to_name(RunEvents::HeldCause cause) {
@@ -54,153 +58,181 @@ std::string kind_name(const Operation& operation) {
 // ---- Steps and nodes -----------------------------------------------------------------------
 
 // `keys` is -1 if the nodes of this system do not report their keys.
-Json snapshot_json(const NodeSnapshot& node, const RunRecord& record) {
-  return {{"state", to_name(node.state)},
-          {"leader", node.leader},
-          {"keys", record.shows_keys ? static_cast<std::int64_t>(node.keys) : -1},
-          {"stale", node.stale_keys},
-          {"missing", node.missing_keys}};
+void write_snapshot(JsonWriter& out, const NodeSnapshot& node, const RunRecord& record) {
+  out.key("state").text(to_name(node.state)).key("leader").boolean(node.leader);
+  out.key("keys").number(record.shows_keys ? static_cast<std::int64_t>(node.keys) : -1);
+  out.key("stale").number(node.stale_keys).key("missing").number(node.missing_keys);
 }
 
-Json labels_json(const RunRecord& record) {
-  const auto snapshot = [&record](const NodeSnapshot& node) { return snapshot_json(node, record); };
-  return array_of(record.transitions, [&](const Transition& step) {
-    Json out = {{"label", step.label},
-                {"at", ns(step.at)},
-                {"completed", ns(step.completed)},
-                {"what", step.what},
-                {"nodes", array_of(step.nodes, snapshot)}};
-    if (step.is_drawn) out["drawn"] = true;
-    return out;
-  });
-}
-
-Json nodes_json(const RunRecord& record, const RunEvents& events) {
-  const auto span_json = [&record](const RunEvents::NodeSpan& span) {
-    Json out = {{"from", ns(span.from)}, {"to", ns(span.to)}};
-    out.update(snapshot_json(span.what, record));
-    out["claims"] = span.claims;
-    return out;
-  };
-  Json out = Json::array();
-  for (std::uint32_t n = 0; n < events.nodes; ++n) {
-    out.push_back({{"name", events.hosts[n]}, {"spans", array_of(events.spans[n], span_json)}});
+void write_labels(JsonWriter& out, const RunRecord& record) {
+  out.key("labels").open_array();
+  for (const Transition& step : record.transitions) {
+    out.open_object().key("label").text(step.label).key("at").number(ns(step.at));
+    out.key("completed").number(ns(step.completed)).key("what").text(step.what);
+    out.key("nodes").open_array();
+    for (const NodeSnapshot& node : step.nodes) {
+      write_snapshot(out.open_object(), node, record);
+      out.close_object();
+    }
+    out.close_array();
+    if (step.is_drawn) out.key("drawn").boolean(true);
+    out.close_object();
   }
-  return out;
+  out.close_array();
+}
+
+// Returns the number of spans that it has joined with others.
+std::uint64_t write_nodes(JsonWriter& out, const RunRecord& record, const RunEvents& events,
+                          std::size_t spans_max) {
+  std::uint64_t joined = 0;
+  out.key("nodes").open_array();
+  for (std::uint32_t n = 0; n < events.nodes; ++n) {
+    std::vector<RunEvents::NodeSpan> spans = events.spans[n];
+    joined += join(spans, spans_max);
+    out.open_object().key("name").text(events.hosts[n]).key("spans").open_array();
+    for (const RunEvents::NodeSpan& span : spans) {
+      out.open_object().key("from").number(ns(span.from)).key("to").number(ns(span.to));
+      write_snapshot(out, span.what, record);
+      out.key("claims").boolean(span.claims).close_object();
+    }
+    out.close_array().close_object();
+  }
+  out.close_array();
+  return joined;
 }
 
 // ---- Keys ----------------------------------------------------------------------------------
 
+using RequestSet = FlatMap<bool, RequestId>;
+
+RequestSet set_of(const std::set<RequestId>& ids) {
+  RequestSet out;
+  for (const RequestId id : ids) out[id] = true;
+  return out;
+}
+
 // Which keys are told of, with all that was done with them: first those that something went wrong
 // with, then those of read steps, then in order of their first operation.
 std::vector<Key> chosen_keys(const RunRecord& record, const RunEvents& events,
-                             const std::set<RequestId>& cited, const PageLimits& limits) {
-  std::vector<Key> order;
-  for (const Operation& operation : record.history) {
-    if (cited.contains(operation.id) && operation.kind != OperationKind::transaction)
-      order.push_back(operation.key);
-  }
-  for (const Operation& operation : record.history) {
-    if (events.stale_reads.contains(operation.id)) order.push_back(operation.key);
-  }
-  for (const Violation& violation : record.violations) order.push_back(violation.key);
-  for (const ReadRecord& read : record.reads) order.push_back(read.operation.key);
-  std::map<Key, std::size_t> operations;
-  for (const Operation& operation : record.history) {
+                             const std::vector<bool>& is_stale, const std::set<RequestId>& cited,
+                             const PageLimits& limits) {
+  const RequestSet is_cited = set_of(cited);
+  std::vector<const Key*> order;
+  std::vector<const Key*> stale;
+  std::vector<const Key*> others;
+  FlatMap<std::size_t, std::string_view> operations;
+  for (std::size_t i = 0; i < record.history.size(); ++i) {
+    const Operation& operation = record.history[i];
+    if (is_stale[i]) stale.push_back(&operation.key);
     if (operation.kind == OperationKind::transaction) continue;
-    order.push_back(operation.key);
-    ++operations[operation.key];
+    if (is_cited.find(operation.id) != nullptr) order.push_back(&operation.key);
+    if (operations[operation.key]++ == 0) others.push_back(&operation.key);
   }
+  order.insert(order.end(), stale.begin(), stale.end());
+  for (const Violation& violation : record.violations) order.push_back(&violation.key);
+  for (const ReadRecord& read : record.reads) order.push_back(&read.operation.key);
+  order.insert(order.end(), others.begin(), others.end());
   std::vector<Key> out;
-  std::set<Key> taken;
+  FlatMap<bool, std::string_view> seen;
   std::size_t shown = 0;
   std::size_t held = 0;
-  for (const Key& key : order) {
-    if (key.empty() || taken.contains(key)) continue;
+  for (const Key* const key : order) {
+    const std::size_t count = operations[*key];
+    if (key->empty() || (shown + count > limits.operations && !out.empty())) continue;
+    if (std::exchange(seen[*key], true)) continue;
     std::size_t spans = 0;
-    if (const auto store = events.stores.find(key); store != events.stores.end()) {
+    if (const auto store = events.stores.find(*key); store != events.stores.end()) {
       for (const auto& [node, list] : store->second.replicas) spans += list.size();
     }
-    const bool fits = shown + operations[key] <= limits.operations && held + spans <= limits.held;
-    if (!fits && !out.empty()) continue;
-    shown += operations[key];
+    if (held + spans > limits.held && !out.empty()) continue;
+    shown += count;
     held += spans;
-    taken.insert(key);
-    out.push_back(key);
+    out.push_back(*key);
   }
   return out;
 }
 
-Json operation_json(const Operation& operation, const RunEvents& events) {
+std::string why_stale(RequestId id, const RunEvents::StaleRead& read,
+                      const std::vector<RunFailure>& failures) {
+  const RunFailure* const failure = failure_explaining(failures, id);
+  if (failure == nullptr) return read.why;
+  return has_unknown_reason(failure->details->links) ? "" : failure->cause;
+}
+
+void write_operation(JsonWriter& out, const Operation& operation, const RunEvents& events,
+                     const std::vector<RunFailure>& failures) {
+  const NodeId via = operation.served_by.is_none() ? operation.via : operation.served_by;
+  out.open_object().key("id").text(to_name(operation.id));
+  out.key("client").text(to_name(operation.id.client)).key("kind").text(kind_name(operation));
+  out.key("key").text(operation.key).key("invoked").number(ns(operation.invoked));
+  write_time(out.key("returned"), operation.returned);
+  out.key("result").text(result_name(operation));
+  out.key("value").text_or_null(shown_value(operation.value));
+  out.key("via").text_or_null(via.is_none() ? "" : to_name(via));
+  out.key("level").text(operation.level > kLastConsistency ? "" : to_name(operation.level));
+  out.key("observed").open_array();
+  for (const RequestId id : operation.observed) out.text(to_name(id));
+  out.close_array().key("label").text_or_null(operation.label);
   const auto stale = events.stale_reads.find(operation.id);
-  const bool is_stale = stale != events.stale_reads.end();
-  return {{"id", to_name(operation.id)},
-          {"client", to_name(operation.id.client)},
-          {"kind", kind_name(operation)},
-          {"key", operation.key},
-          {"invoked", ns(operation.invoked)},
-          {"returned", or_null(operation.returned)},
-          {"result", result_name(operation)},
-          {"value", or_null(operation.value)},
-          {"via", or_null(operation.served_by.is_none() ? operation.via : operation.served_by)},
-          {"level", operation.level > kLastConsistency ? "" : to_name(operation.level)},
-          {"observed", array_of(operation.observed, [](RequestId id) { return to_name(id); })},
-          {"label", or_null(operation.label)},
-          {"stale", is_stale},
-          {"missed", is_stale ? Json(to_name(stale->second.missed)) : Json()},
-          {"why", is_stale ? Json(stale->second.why) : Json()}};
+  out.key("stale").boolean(stale != events.stale_reads.end());
+  if (stale == events.stale_reads.end()) {
+    out.key("missed").null().key("why").null();
+  } else {
+    out.key("missed").text(to_name(stale->second.missed));
+    out.key("why").text(why_stale(operation.id, stale->second, failures));
+  }
+  out.close_object();
 }
 
 // Of one key alone there may be more than fit: what went wrong, then what was first.
-Json operations_json(const RunRecord& record, const RunEvents& events, const PageLimits& limits,
-                     const std::set<Key>& keys, const std::set<RequestId>& cited) {
-  std::set<RequestId> wanted = cited;
+std::vector<const Operation*> chosen_operations(const RunRecord& record, const RunEvents& events,
+                                                const PageLimits& limits, const std::set<Key>& keys,
+                                                const std::set<RequestId>& cited) {
+  RequestSet wanted = set_of(cited);
   for (const auto& [read, stale] : events.stale_reads) {
     if (wanted.size() + 2 > limits.operations) break;
-    wanted.insert(read);
-    wanted.insert(stale.missed);
+    wanted[read] = true;
+    wanted[stale.missed] = true;
   }
+  FlatMap<bool, std::string_view> is_chosen;
+  for (const Key& key : keys) is_chosen[key] = true;
+  std::vector<const Operation*> out;
   for (const Operation& operation : record.history) {
-    if (wanted.size() >= limits.operations) break;
     if (operation.kind == OperationKind::transaction) continue;
-    if (keys.contains(operation.key) || operation.kind == OperationKind::configure) {
-      wanted.insert(operation.id);
-    }
-  }
-  Json out = Json::array();
-  for (const Operation& operation : record.history) {
-    if (wanted.contains(operation.id) && operation.kind != OperationKind::transaction)
-      out.push_back(operation_json(operation, events));
+    if (wanted.size() < limits.operations &&
+        (is_chosen.find(operation.key) != nullptr || operation.kind == OperationKind::configure))
+      wanted[operation.id] = true;
+    if (wanted.find(operation.id) != nullptr) out.push_back(&operation);
   }
   return out;
 }
 
-Json held_json(const RunEvents::Held& each) {
-  return {{"from", ns(each.from)},
-          {"to", ns(each.to)},
-          {"origin", each.origin.is_none() ? Json() : Json(to_name(each.origin))},
-          {"deleted", each.deleted},
-          {"cause", to_name(each.cause)},
-          {"durable_from", or_null(each.durable_from)}};
+void write_held(JsonWriter& out, const RunEvents::Held& each) {
+  out.open_object().key("from").number(ns(each.from)).key("to").number(ns(each.to));
+  out.key("origin").text_or_null(name_or_empty(each.origin));
+  out.key("deleted").boolean(each.deleted).key("cause").text(to_name(each.cause));
+  write_time(out.key("durable_from"), each.durable_from);
+  out.close_object();
 }
 
-Json stores_json(const RunEvents& events, const std::set<Key>& keys) {
-  Json out = Json::array();
+void write_stores(JsonWriter& out, const RunEvents& events, const std::set<Key>& keys) {
+  out.key("stores").open_array();
   for (const Key& key : keys) {
     const auto store = events.stores.find(key);
     if (store == events.stores.end()) continue;
-    Json replicas = Json::array();
+    out.open_object().key("key").text(key).key("partition").text(to_name(store->second.partition));
+    out.key("replicas").open_array();
     for (std::uint32_t n = 1; n <= events.nodes; ++n) {
+      out.open_object().key("node").text(events.hosts[n - 1]).key("held").open_array();
       const auto list = store->second.replicas.find(NodeId(n));
-      const bool holds = list != store->second.replicas.end();
-      replicas.push_back({{"node", events.hosts[n - 1]},
-                          {"held", holds ? array_of(list->second, held_json) : Json::array()}});
+      if (list != store->second.replicas.end()) {
+        for (const RunEvents::Held& each : list->second) write_held(out, each);
+      }
+      out.close_array().close_object();
     }
-    out.push_back({{"key", key},
-                   {"partition", to_name(store->second.partition)},
-                   {"replicas", std::move(replicas)}});
+    out.close_array().close_object();
   }
-  return out;
+  out.close_array();
 }
 
 // ---- Transactions and violations -----------------------------------------------------------
@@ -260,78 +292,6 @@ Json violations_json(const RunRecord& record, const RunTransactions& index,
   return out;
 }
 
-// ---- Messages and facts --------------------------------------------------------------------
-
-// The strings that rows name, each once, as far as they fit: nearest to what matters first.
-class Strings {
- public:
-  Strings(const RunEvents& events, const std::vector<MonotonicTime>& marks, std::size_t bytes_max) {
-    std::vector<std::pair<std::int64_t, std::uint32_t>> order;
-    for (const auto& m : events.messages) order.emplace_back(distance_to(marks, m.sent), m.text);
-    for (const auto& f : events.facts) order.emplace_back(distance_to(marks, f.at), f.text);
-    std::sort(order.begin(), order.end());
-    list_.push_back("omitted to keep this page small; `rejoin run --trace` prints it");
-    std::size_t bytes = 0;
-    for (const auto& [distance, text] : order) {
-      if (bytes > bytes_max || number_.contains(text)) continue;
-      bytes += events.strings[text].size();
-      number_.emplace(text, list_.size());
-      list_.push_back(events.strings[text]);
-    }
-  }
-
-  [[nodiscard]] std::size_t of(std::uint32_t text) const {
-    const auto known = number_.find(text);
-    return known == number_.end() ? 0 : known->second;
-  }
-  [[nodiscard]] const Json& list() const { return list_; }
-
- private:
-  std::map<std::uint32_t, std::size_t> number_;
-  Json list_ = Json::array();
-};
-
-Json messages_json(const RunEvents& events, const Strings& strings) {
-  using Message = RunEvents::Message;
-  const auto of = [&events](auto value) { return array_of(events.messages, value); };
-  Json out = with_room();
-  out["sent"] = of([](const Message& m) { return ns(m.sent); });
-  out["arrived"] = of([](const Message& m) { return or_null(m.arrived); });
-  out["from"] = of(&Message::from);
-  out["to"] = of(&Message::to);
-  out["kind"] = of(&Message::kind);
-  out["purpose"] = of([](const Message& m) { return static_cast<int>(m.purpose); });
-  out["bytes"] = of(&Message::bytes);
-  out["fate"] = of(&Message::fate);
-  out["key"] = of([](const Message& m) { return index_or_none(m.key); });
-  out["send_event"] = of(&Message::send_event);
-  out["arrive_event"] =
-      of([](const Message& m) { return m.arrived ? Json(m.arrive_event) : Json(); });
-  out["text"] = of([&strings](const Message& m) { return strings.of(m.text); });
-  return out;
-}
-
-Json facts_json(const RunEvents& events, const Strings& strings) {
-  using Fact = RunEvents::FactRow;
-  const auto of = [&events](auto value) { return array_of(events.facts, value); };
-  Json out = with_room();
-  out["at"] = of([](const Fact& f) { return ns(f.at); });
-  out["event"] = of(&Fact::event);
-  out["host"] = of([](const Fact& f) { return index_or_none(f.host); });
-  out["kind"] = of(&Fact::kind);
-  out["text"] = of([&strings](const Fact& f) { return strings.of(f.text); });
-  out["key"] = of([](const Fact& f) { return index_or_none(f.key); });
-  return out;
-}
-
-Json ghost_json(const RunEvents::Ghost& ghost) {
-  return {{"at", ns(ghost.at)},
-          {"from", ghost.from},
-          {"to", ghost.to},
-          {"key", index_or_none(ghost.key)},
-          {"says", ghost.says}};
-}
-
 Json head_json(const RunRecord& record, const RunPageOptions& options) {
   return {{"kind", "run"},
           {"system", record.system},
@@ -389,65 +349,59 @@ std::vector<MonotonicTime> marks_of(const RunRecord& record, const RunEvents& ev
   }
   for (const Violation& violation : record.violations) out.push_back(violation.at);
   for (const auto& [name, cause] : record.cause_details) out.push_back(cause.symptom.at);
-  for (const Operation& operation : record.history) {
-    if (operation.returned && events.stale_reads.contains(operation.id)) {
-      out.push_back(*operation.returned);
-    }
+  const std::vector<bool> is_stale = stale_flags(record, events);
+  for (std::size_t i = 0; i < is_stale.size(); ++i) {
+    if (is_stale[i] && record.history[i].returned) out.push_back(*record.history[i].returned);
   }
   std::sort(out.begin(), out.end());
   out.erase(std::unique(out.begin(), out.end()), out.end());
   return out;
 }
 
-std::string run_page_json(const RunRecord& record, RunEvents events,
+std::string run_page_json(const RunRecord& record, const RunEvents& events,
                           const RunPageOptions& options) {
   const PageLimits& limits = options.limits;
   const std::vector<MonotonicTime> marks = marks_of(record, events);
   const std::vector<RunFailure> failures = ordered_failures(record);
   Json causes = causes_json(record, events, failures);
-  thin(events, {.messages = limits.messages, .facts = limits.facts}, marks);
-  for (auto& spans : events.spans) events.hidden.spans += join(spans, limits.spans_a_node);
-  const Strings strings(events, marks, limits.text_bytes);
   std::set<RequestId> cited;
   for (const RequestId id : cited_requests(failures)) {
     if (cited.size() < limits.operations / 2) cited.insert(id);
   }
-  const std::vector<Key> urgent_first = chosen_keys(record, events, cited, limits);
+  const std::vector<bool> is_stale = stale_flags(record, events);
+  const std::vector<Key> urgent_first = chosen_keys(record, events, is_stale, cited, limits);
   const std::set<Key> keys(urgent_first.begin(), urgent_first.end());
-  Json out = with_room(head_json(record, options));
-  for (auto& [id, read] : events.stale_reads) {
-    if (const RunFailure* const failure = failure_explaining(failures, id))
-      read.why = has_unknown_reason(failure->details->links) ? "" : failure->cause;
-  }
+
+  // The long lists are written directly, and the other members are collected in a tree.
+  JsonWriter page;
+  page.open_object().members_of(dumped(head_json(record, options)));
+  write_labels(page, record);
+  const std::uint64_t joined = write_nodes(page, record, events, limits.spans_a_node);
+  const auto operations = chosen_operations(record, events, limits, keys, cited);
+  page.key("operations").open_array();
+  for (const Operation* const each : operations) write_operation(page, *each, events, failures);
+  page.close_array();
+  write_stores(page, events, keys);
+  const EventSelection rows = write_rows(page, events, marks, limits);
+  const std::size_t latencies = write_latencies(page, record, is_stale, limits.latencies);
+
+  Json out = with_room(Json::object());
   if (!causes.empty()) out["causes"] = std::move(causes);
   out["hosts"] = events.hosts;
   out["nodeCount"] = events.nodes;
-  out["labels"] = labels_json(record);
-  out["nodes"] = nodes_json(record, events);
-  out["operations"] = operations_json(record, events, limits, keys, cited);
-  out["stores"] = stores_json(events, keys);
   out["sightings"] = sightings_json(record, urgent_first, limits.held);
   const RunTransactions index(record);
   out["violations"] = violations_json(record, index, limits);
-  out["messages"] = messages_json(events, strings);
-  out["kinds"] = events.kinds;
-  for (std::size_t p = 0; p < kPurposeCount; ++p) {
-    out["purposes"].push_back(to_name(static_cast<Purpose>(p)));
-  }
-  out["fates"] = events.fates;
-  out["keys"] = events.keys;
-  out["strings"] = strings.list();
-  out["facts"] = facts_json(events, strings);
-  out["fact_kinds"] = events.fact_kinds;
-  out["ghosts"] = array_of(events.ghosts, ghost_json);
   const auto transactions = static_cast<std::size_t>(
       std::ranges::count(record.history, OperationKind::transaction, &Operation::kind));
-  out["hidden"] = {{"messages", events.hidden.messages},
-                   {"facts", events.hidden.facts},
-                   {"operations", record.history.size() - transactions - out["operations"].size()},
-                   {"violations", violation_count(record) - out["violations"].size()},
-                   {"spans", events.hidden.spans},
-                   {"ghosts", events.hidden.ghosts}};
+  out["hidden"] = {
+      {"messages", events.hidden.messages + events.messages.size() - rows.messages.size()},
+      {"facts", events.hidden.facts + events.facts.size() - rows.facts.size()},
+      {"operations", record.history.size() - transactions - operations.size()},
+      {"violations", violation_count(record) - out["violations"].size()},
+      {"spans", events.hidden.spans + joined},
+      {"latencies", record.history.size() - latencies},
+      {"ghosts", events.hidden.ghosts}};
   if (transactions != 0) {
     out["transactions"] = transactions_json(record, index, limits, cited);
     out["hidden"]["transactions"] = transactions - out["transactions"].size();
@@ -457,7 +411,7 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
   add_units(out, record.metrics);
   out["metric_words"] = Json::object();
   for (const auto& [name, value] : record.metrics) out["metric_words"][name] = metric_words(name);
-  return dumped(out);
+  return page.members_of(dumped(out)).close_object().take();
 }
 
 }  // namespace rejoin::reports

@@ -34,7 +34,7 @@ struct RunPageOptions {
   PageLimits limits = {};
 };
 
-[[nodiscard]] std::string run_page_json(const RunRecord& record, RunEvents events,
+[[nodiscard]] std::string run_page_json(const RunRecord& record, const RunEvents& events,
                                         const RunPageOptions& options);
 
 // RunRecord::reason, except that a pass names the expected failures that it reproduced.

@@ -69,10 +69,16 @@ Cell node_cell(const NodeSnapshot& node, bool shows_keys) {
   return {node_text(node, shows_keys), paint};
 }
 
-std::vector<Cell> step_cells(const RunRecord& record, const Transition& step) {
-  const bool wrong = std::ranges::any_of(record.reads, [&step](const ReadRecord& read) {
-    return read.stale && read.operation.label == step.label;
-  });
+std::set<std::string> steps_with_stale_reads(const RunRecord& record) {
+  std::set<std::string> out;
+  for (const ReadRecord& read : record.reads) {
+    if (read.stale) out.insert(read.operation.label);
+  }
+  return out;
+}
+
+std::vector<Cell> step_cells(const Transition& step, const std::set<std::string>& wrong_steps) {
+  const bool wrong = wrong_steps.contains(step.label);
   std::string what = step.what;
   if (step.lost_writes != 0) what += "; lost so far: " + counted(step.lost_writes, "key");
   if (step.unavailable_writes != 0)
@@ -83,6 +89,7 @@ std::vector<Cell> step_cells(const RunRecord& record, const Transition& step) {
 }
 
 Table small_table(const RunRecord& record) {
+  const std::set<std::string> wrong_steps = steps_with_stale_reads(record);
   Table table{{{"step"}, {"time", Align::right}, {"event"}}};
   // A node may come later: columns are of every node that any row knows.
   std::map<NodeId, std::size_t> column;
@@ -94,7 +101,7 @@ Table small_table(const RunRecord& record) {
     table.columns.push_back({to_name(node)});
   }
   for (const Transition& step : timeline_rows(record)) {
-    std::vector<Cell> cells = step_cells(record, step);
+    std::vector<Cell> cells = step_cells(step, wrong_steps);
     cells.resize(table.columns.size(), Cell{"-", Paint::dim});
     for (const NodeSnapshot& node : step.nodes)
       cells[column.at(node.node)] = node_cell(node, record.shows_keys);
@@ -117,6 +124,7 @@ std::string outstanding(const Transition& step, bool shows_keys) {
 }
 
 Table large_table(const RunRecord& record) {
+  const std::set<std::string> wrong_steps = steps_with_stale_reads(record);
   Table table{{{"step"},
                {"time", Align::right},
                {"event"},
@@ -144,7 +152,7 @@ Table large_table(const RunRecord& record) {
     const std::string keys = !least || !record.shows_keys ? "-"
                              : *least == most             ? grouped(most)
                                                           : grouped(*least) + ".." + grouped(most);
-    std::vector<Cell> cells = step_cells(record, step);
+    std::vector<Cell> cells = step_cells(step, wrong_steps);
     cells.push_back({leaders.empty() ? "-" : name_ranges(leaders)});
     for (const NodeSnapshot& node : step.nodes) {
       if (node.primary) cells.back().text += "; " + to_name(node.node) + " P";

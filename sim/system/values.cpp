@@ -8,6 +8,8 @@
 namespace rejoin::sim {
 
 std::size_t ValueLog::add(ValueEvent event) {
+  // Growing a long list copies it, whereas memory that is only reserved costs nothing.
+  if (events_.size() == kEventsMax / 16) events_.reserve(kEventsMax + kEventsMax / 16);
   if (overflow_ == Overflow::stops || events_.size() < events_max_) events_.emplace_back();
   const std::size_t number = added_++;
   const ValueEvent& added = events_[place_of(number)] = std::move(event);
@@ -74,11 +76,12 @@ void ValueLog::withdraw(std::size_t event) {
 
 std::vector<ValueEvent> ValueLog::take() {
   CHECK_THAT(overflow_ == Overflow::stops);
-  std::vector<ValueEvent> out;
-  for (std::size_t i = 0; i < events_.size(); ++i) {
-    if (!is_withdrawn(i)) out.push_back(std::move(events_[i]));
+  std::vector<ValueEvent> out = std::exchange(events_, {});
+  std::size_t kept = withdrawn_.empty() ? out.size() : *withdrawn_.begin();
+  for (std::size_t i = kept; i < out.size(); ++i) {
+    if (!withdrawn_.contains(i)) out[kept++] = std::move(out[i]);
   }
-  events_.clear();
+  out.resize(kept);
   added_ = 0;
   withdrawn_.clear();
   losses_.clear();

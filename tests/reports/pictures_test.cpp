@@ -9,6 +9,7 @@
 #include <regex>
 #include <set>
 #include <sstream>
+#include <tuple>
 
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/csv_row.hpp"
@@ -35,7 +36,6 @@ RunEvents hand_events() {
   events.kinds = {"ClientRequest", "ReplicaWrite", "ClientReply", "Heartbeats"};
   events.fates = {"delivered", "under way at the end", "loss"};
   events.keys = {"key-125", kNasty};
-  events.strings = {"", "ReplicaWrite{key: \"key-125\"}", kNasty};
   events.fact_kinds = {"ProcessCrashed", "FaultInjected", "RepairStarted"};
   const auto send = [&events](std::uint32_t from, std::uint32_t to, std::uint32_t kind,
                               Purpose purpose, Duration sent, Duration arrived, std::uint32_t key,
@@ -52,7 +52,7 @@ RunEvents hand_events() {
          .key = key,
          .send_event = event,
          .arrive_event = arrived == 0ns ? 0 : event + 5,
-         .text = key == 1 ? 2U : 1U,
+         .text = EventText(key == 1 ? kNasty : "ReplicaWrite{key: \"key-125\"}"),
          .serial = events.messages.size()});
   };
   send(3, 0, 0, Purpose::foreground, 46s, 46s + 1ms, 0, 9000);
@@ -63,8 +63,8 @@ RunEvents hand_events() {
   send(3, 2, 0, Purpose::foreground, 68s + 200ms, 68s + 201ms, 0, 9100);
   send(2, 3, 2, Purpose::foreground, 68s + 201ms, 68s + 202ms, 0, 9105);
   events.messages[6].arrive_event = 9120;
-  events.facts.push_back({.at = test::at(30s), .event = 8000, .host = 2, .kind = 0, .text = 2});
-  events.facts.push_back({.at = test::at(30s), .event = 8000, .kind = 1, .text = 2});
+  events.facts.push_back({.at = test::at(30s), .event = 8000, .host = 2, .kind = 0, .text = EventText(kNasty)});
+  events.facts.push_back({.at = test::at(30s), .event = 8000, .kind = 1, .text = EventText(kNasty)});
   for (std::uint32_t n = 1; n <= 3; ++n) {
     RunEvents::NodeSpan span{.from = {}, .to = test::at(50s), .what = test::alive(n, 100)};
     events.spans.push_back({span});
@@ -424,6 +424,33 @@ TEST_CASE("a page stays within its limits, and counts what it leaves out") {
     worst = std::max(worst, span["missing"].get<std::uint64_t>());
   }
   CHECK(worst == 1);  // what was joined shows the worst of it
+}
+
+TEST_CASE("a page shows the beginning, the end and the losses of a large transfer") {
+  const auto kinds_shown = [](std::uint64_t segments) {
+    RunEvents events = hand_events();
+    events.kinds = {"PUT /", "bytes", "ack"};
+    events.messages.clear();
+    for (std::uint64_t i = 0; i < segments; ++i) {
+      RunEvents::Message segment{.sent = test::at(1s), .arrived = test::at(2s), .from = 0, .to = 1};
+      segment.kind = i == 0 ? 0 : 1;
+      segment.bytes = i + 1 == segments ? 300 : 1'420;
+      segment.arrive_event = 100 + i;
+      if (i == 7) std::tie(segment.arrived, segment.fate) = std::pair(std::nullopt, 2U);
+      events.messages.push_back(segment);
+    }
+    for (std::uint64_t i = 0; i < segments; ++i) {
+      if (i == 7) continue;
+      RunEvents::Message ack{.sent = test::at(2s), .arrived = test::at(3s), .from = 1, .kind = 2};
+      ack.send_event = 100 + i;
+      events.messages.push_back(ack);
+    }
+    const Json data = Json::parse(reports::run_page_json(test::t0_t5(), events, {}));
+    CHECK(data["hidden"]["messages"] == events.messages.size() - data["messages"]["kind"].size());
+    return data["messages"]["kind"].get<std::vector<int>>();
+  };
+  CHECK(kinds_shown(20) == std::vector{0, 1, 1, 1, 2, 2, 2});
+  CHECK(kinds_shown(2'000) == kinds_shown(20));
 }
 
 TEST_CASE("the page of a campaign bins every seed once") {

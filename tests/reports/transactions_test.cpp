@@ -75,8 +75,7 @@ RunEvents events_of(const RunRecord& record) {
       message.to = message.kind = kind;
       message.key = RunEvents::kNone;
       message.send_event = message.arrive_event = message.serial = events.messages.size();
-      message.text = static_cast<std::uint32_t>(events.strings.size());
-      events.strings.push_back(events.kinds[kind] + "{id: " + to_name(operation.id) + "}");
+      message.text = EventText(events.kinds[kind] + "{id: " + to_name(operation.id) + "}");
     }
   }
   return events;

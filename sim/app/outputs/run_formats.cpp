@@ -32,9 +32,8 @@ reports::CheckerParams checker_params_of(const SingleRun& run) {
 
 std::string page_of_run(const SingleRun& run) {
   const std::string title = run.record.scenario + ", seed " + std::to_string(run.record.seed);
-  const std::string data =
-      reports::run_page_json(run.record, RunEvents(run.events),
-                             {.version = std::string(kVersion), .command = run.command});
+  const std::string data = reports::run_page_json(
+      run.record, run.events, {.version = std::string(kVersion), .command = run.command});
   return run.setup.empty() ? reports::html_page(title, data)
                            : reports::live_page(title, run.setup, data);
 }

@@ -75,7 +75,7 @@ std::string page_of(const Replay& replay) {
   if (record.saved_for.empty()) record.saved_for = sim::found_of(job.scenario).broke;
   sim::add_causes(schedule, {.dispatch = guarded_dispatch()}, record);
   return reports::run_page_json(
-      record, std::move(events),
+      record, events,
       {.version = std::string(kVersion), .command = replay.command, .limits = kLimits});
 }
 

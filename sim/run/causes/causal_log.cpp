@@ -26,6 +26,15 @@ void set_span(std::vector<Span>& spans, bool holds, MonotonicTime at) {
   if (!holds && is_open) spans.back().until = at;
 }
 
+// Whether it is the start or the answer of an operation on one of the keys, or on any without them.
+bool is_operation_on(const Fact& fact, const std::optional<std::set<Key>>& keys) {
+  const auto has = [&keys](const auto* each) {
+    return each != nullptr && (!keys || keys->contains(each->operation.key));
+  };
+  return has(std::get_if<fact::OperationInvoked>(&fact)) ||
+         has(std::get_if<fact::OperationReturned>(&fact));
+}
+
 bool has_preloaded_records(const World& world, NodeId node, PartitionId partition) {
   const auto* const places = world.node(node).records.find(partition.value);
   return places != nullptr && std::ranges::any_of(*places, [&](const ShadowNode::Place place) {
@@ -182,6 +191,7 @@ void CausalLog::note_look(RequestId id, NodeId node, Instant when, std::uint32_t
 void CausalLog::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                         const Fact& fact) {
   world_.absorb(at, event, source, fact);
+  if (!scope_.facts_until && source.node.is_none() && !is_operation_on(fact, scope_.keys)) return;
   Noted noted{.at = at,
               .event = event,
               .node = source.node,

@@ -146,12 +146,16 @@ bool ReplicaTimes::claims(NodeId id, bool is_behind) {
 
 void ReplicaTimes::look_at_held(MonotonicTime at, NodeId node, const Key& key, Cause cause) {
   const ShadowRecord* const stored = world_.stored(node, key);
-  const auto known = stores_.find(key);
-  const bool had = known != stores_.end() && known->second.replicas.contains(node);
-  if (stored == nullptr && !had) return;
-  RunEvents::Store& store = known != stores_.end() ? known->second : stores_[key];
+  RunEvents::Store* const* const known = store_of_.find(key);
+  if (stored == nullptr && (known == nullptr || !(*known)->replicas.contains(node))) return;
+  if (known == nullptr) {
+    auto& [own_key, added] = *stores_.try_emplace(key).first;
+    store_of_[own_key] = &added;
+  }
+  RunEvents::Store& store = known != nullptr ? **known : **store_of_.find(key);
   store.partition = world_.partition_of_key(key);
   std::vector<RunEvents::Held>& held = store.replicas[node];
+  const bool had = !held.empty();
   const RequestId origin = stored == nullptr ? RequestId{} : stored->origin;
   const bool deleted = stored != nullptr && stored->deleted;
   if (had && held.back().origin == origin && held.back().deleted == deleted) return;
@@ -178,10 +182,10 @@ void ReplicaTimes::look_at_all_held(MonotonicTime at, NodeId node, Cause cause) 
 void ReplicaTimes::make_durable(MonotonicTime at, NodeId node, std::uint64_t up_to) {
   std::deque<Undurable>& waiting = undurable_[node];
   for (; !waiting.empty() && waiting.front().seq <= up_to; waiting.pop_front()) {
-    const auto store = stores_.find(waiting.front().key);
-    if (store == stores_.end()) continue;
-    const auto replica = store->second.replicas.find(node);
-    if (replica == store->second.replicas.end()) continue;
+    RunEvents::Store* const* const store = store_of_.find(waiting.front().key);
+    if (store == nullptr) continue;
+    const auto replica = (*store)->replicas.find(node);
+    if (replica == (*store)->replicas.end()) continue;
     std::vector<RunEvents::Held>& held = replica->second;
     // One that was replaced before it was durable never was what a crash would have left.
     const ShadowRecord* const stored = world_.stored(node, waiting.front().key);

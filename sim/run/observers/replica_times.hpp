@@ -12,10 +12,12 @@
 #include <deque>
 #include <map>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "model/facts.hpp"
+#include "model/flat_map.hpp"
 #include "model/run_events.hpp"
 #include "sim/run/metrics/stale_copies.hpp"
 
@@ -70,6 +72,7 @@ class ReplicaTimes {
   std::vector<std::size_t> join_at_;  // by node: how many spans are too many
   std::uint64_t joined_ = 0;
   std::map<Key, RunEvents::Store> stores_;
+  FlatMap<RunEvents::Store*, std::string_view> store_of_;  // an index of `stores_`
   StaleCopies behind_;
   std::uint64_t view_ = 0;  // World::view, when all spans were last taken
   std::map<NodeId, std::deque<Undurable>> undurable_;

@@ -34,6 +34,44 @@ class Pages(unittest.TestCase):
         return name
 
 
+class Values(Pages):
+    def test_a_page_does_not_grow_with_the_values(self):
+        sizes = []
+        for size in "200B", "64KiB":
+            load = {"keys": "key-1..key-5", "operations": 200, "value-size": size}
+            data = self.page("run", self.write("case.json", timeline=[{"workload": load}]))
+            sizes.append(len(json.dumps(data)))
+            written = {each["id"]: each["value"] for each in data["operations"] if each["kind"] == "write"}
+            reads = [each for each in data["operations"] if each["result"] == "value"]
+            self.assertEqual(len(set(written.values())), len(written))
+            self.assertGreater(len(reads), 20)
+            self.assertEqual([each["value"] for each in reads], [written[each["observed"][0]] for each in reads])
+        self.assertAlmostEqual(sizes[1] / sizes[0], 1, delta=0.1)
+
+    def test_long_values_that_differ_only_at_their_end_look_different(self):
+        old, new = ("</script> " + "x" * 20_000 + end for end in "ab")
+        history = [{"process": 0, "type": kind, "f": function, "value": value if (kind, function) != ("invoke", "read") else None}
+                   for function, value in (("write", old), ("write", new), ("read", old)) for kind in ("invoke", "ok")]
+        (self.folder / "history.jsonl").write_text("".join(json.dumps(each) + "\n" for each in history))
+        data = self.page("check", "history.jsonl", "--model", "register")
+        self.assertLess(len(json.dumps(data)), 5_000)
+        (violation,) = data["files"][0]["violations"]
+        first, second, read = (re.search("</script> x.*?bytes, hash .{8}", each["lines"][0])[0] for each in violation["diagram"]["items"])
+        self.assertEqual(first, read)
+        self.assertNotEqual(first, second)
+
+    def test_the_texts_of_messages_and_events_are_those_of_the_trace(self):
+        for name in "t0-t5", "cases/primary-behind-partition":
+            trace = self.rejoin("run", name, "--trace")
+            data = self.page("run", name)
+            messages = data["messages"]
+            arrived = [text for text, at in zip(messages["text"], messages["arrived"]) if at is not None]
+            texts = {data["strings"][each] for each in arrived + data["facts"]["text"] if each}
+            self.assertGreater(len(texts), 100)
+            traced = {match[0] for line in trace.splitlines() if (match := re.search(r"\b[A-Z]\w+\{.*\}", line))}
+            self.assertEqual(sorted(texts - traced)[:3], [])
+
+
 class Runs(Pages):
     def test_the_parts_of_a_cause_are_the_sentences_of_the_terminal(self):
         for name in FAILING:

@@ -170,6 +170,21 @@ TEST_CASE("above a limit what is sent again and again goes first, far from what 
                        [](const auto& a, const auto& b) { return a.serial < b.serial; }));
 }
 
+TEST_CASE("the rows nearest to a mark are selected, and of equally near ones the first") {
+  RunEvents events;
+  for (const Duration at : {1s, 4s, 4s, 4s, 5s, 9s, 19s, 30s})
+    events.facts.push_back({.at = MonotonicTime(at), .routine = at == 5s});
+  const auto selected = [&events](std::size_t most) {
+    return most_relevant(events, {.facts = most}, {MonotonicTime(5s), MonotonicTime(19s)}).facts;
+  };
+  using Rows = std::vector<std::uint32_t>;
+  CHECK(selected(0).empty());
+  CHECK(selected(3) == Rows{1, 2, 6});
+  CHECK(selected(5) == Rows{0, 1, 2, 3, 6});
+  CHECK(selected(7) == Rows{0, 1, 2, 3, 5, 6, 7});
+  CHECK(selected(9).size() == 8);
+}
+
 TEST_CASE("spans that are joined show the worst of them, and never hide another state") {
   std::vector<RunEvents::NodeSpan> spans;
   const auto at = [](int i) { return MonotonicTime(Duration(i) * 1'000'000); };

@@ -35,7 +35,11 @@ void HopRecorder::after_fact(MonotonicTime at, const FactSource& source, const F
   const Kernel& kernel = run_->kernel;
   const Address host = source.node.is_none() ? Address() : node_address(source.node);
   if (!source.node.is_none() && is_any<fact::ProcessStarted>(fact)) {
-    tracking_.first_addresses[kernel.address_of(source.node)] = host;
+    if (const Address now = kernel.address_of(source.node); now != host) {
+      tracking_.first_addresses[now] = host;
+    } else {
+      tracking_.first_addresses.erase(now);
+    }
     for (const Address twin : kernel.twins_of(source.node)) {
       tracking_.first_addresses[twin] = host;
       tracking_.twins.insert(twin);
