@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <map>
+#include <span>
 
 #include "model/math.hpp"
 #include "model/params.hpp"
@@ -263,6 +264,16 @@ void require_same_faults(const ComparisonRecord& record, std::vector<RankedCandi
 
 bool meets_goal(const Goal& goal, const ComparedRun& run) {
   return !qualification::disqualification(goal, {&run}, 0);
+}
+
+bool is_defeated_before(const Goal& goal, const ComparedRun& run, std::size_t requirement) {
+  const auto is_promised = [](const BrokenInvariant& each) { return each.promised; };
+  return std::ranges::any_of(run.broken, is_promised) ||
+         std::ranges::any_of(std::span(goal.require).first(requirement), [&](const auto& wanted) {
+           return qualification::unmet(qualification::widened(wanted, kEstimateErrorPercent),
+                                       {&run})
+               .has_value();
+         });
 }
 
 void qualify(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates) {

@@ -14,4 +14,9 @@ void qualify(const ComparisonRecord& record, std::vector<RankedCandidate>& candi
 // Whether this one run would qualify its candidate.
 [[nodiscard]] bool meets_goal(const Goal& goal, const ComparedRun& run);
 
+// Whether the run disqualifies its candidate for a reason that takes precedence over that element
+// of Goal::require and all later ones, and that no error of an estimate could explain.
+[[nodiscard]] bool is_defeated_before(const Goal& goal, const ComparedRun& run,
+                                      std::size_t requirement);
+
 }  // namespace rejoin::sim

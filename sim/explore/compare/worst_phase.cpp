@@ -9,6 +9,7 @@
 #include "reports/comparison/parts.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
 #include "sim/explore/compare/compare.hpp"
+#include "sim/explore/compare/qualification.hpp"
 
 namespace rejoin::sim {
 
@@ -29,6 +30,15 @@ std::vector<Requirement> times_of(const Goal& goal) {
   }
   if (!goal.maximizes && is_prolonged(goal.minimize)) out.push_back({.metric = goal.minimize});
   return out;
+}
+
+// No phase can save such a candidate, or change the reason that the report gives.
+bool has_lost_anyway(const Goal& goal, const std::vector<Requirement>& times,
+                     const ComparedRun& run) {
+  const auto first_time = std::ranges::find_if(goal.require, [&times](const Requirement& each) {
+    return std::ranges::count(times, each.metric, &Requirement::metric) != 0;
+  });
+  return is_defeated_before(goal, run, static_cast<std::size_t>(first_time - goal.require.begin()));
 }
 
 bool misses_a_limit(const ComparedRun& run, const std::vector<Requirement>& times) {
@@ -182,6 +192,7 @@ std::map<std::string, WorstPhase> worst_phases(const Schedule& schedule, const R
   std::vector<Requirement> times = worst_phase::times_of(goal);
   const bool is_pinned = schedule.node.sync.pass_at != 0ns || schedule.node.sync.pass_turn != 0;
   if (times.empty() || pass_cycle(schedule.node) == 0ns || is_pinned) return {};
+  if (worst_phase::has_lost_anyway(goal, times, first)) return {};
   return worst_phase::Search(schedule, options, std::move(times), first).run();
 }
 

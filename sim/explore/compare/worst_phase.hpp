@@ -18,6 +18,7 @@
 namespace rejoin::sim {
 
 // Returns the goal's times that are longer at another phase than in `first`, the schedule's run.
+// There is no search if that run disqualifies its candidate whatever those times are.
 [[nodiscard]] std::map<std::string, WorstPhase> worst_phases(const Schedule& schedule,
                                                              const RunOptions& options,
                                                              const Goal& goal,
