@@ -10,13 +10,6 @@
 
 #include <limits>
 
-// Since 3.2, OpenSSL stamps sessions with gettimeofday. Unless the guard answers, that executes
-// rdtsc, which the tracer of sim/linux turns off for its thread.
-#if OPENSSL_VERSION_PREREQ(3, 2) && defined(__linux__) && defined(__x86_64__)
-#include <sys/prctl.h>
-#define REJOIN_TLS_NEEDS_TSC
-#endif
-
 #include "model/check.hpp"
 #include "model/random.hpp"
 #include "sim/wire/library_clock.hpp"
@@ -118,20 +111,12 @@ TlsCall::TlsCall(TlsInputs& inputs) {
   CHECK_THAT(tls_random::current == nullptr);
   tls_random::current = &inputs;
   library_unix_seconds = inputs.unix_seconds;
-#ifdef REJOIN_TLS_NEEDS_TSC
-  int mode = 0;
-  restores_tsc_ = ::prctl(PR_GET_TSC, &mode, 0, 0, 0) == 0 && mode == PR_TSC_SIGSEGV;
-  if (restores_tsc_) ::prctl(PR_SET_TSC, PR_TSC_ENABLE, 0, 0, 0);
-#endif
   CHECK_THAT(tls_library() != nullptr);  // before another function initializes OpenSSL differently
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
 TlsCall::~TlsCall() {
   if (ERR_peek_error() != 0) ERR_clear_error();
-#ifdef REJOIN_TLS_NEEDS_TSC
-  if (restores_tsc_) ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV, 0, 0, 0);
-#endif
   library_unix_seconds.reset();
   tls_random::current = nullptr;
 }

@@ -29,9 +29,6 @@ class TlsCall {
   ~TlsCall();
   TlsCall(const TlsCall&) = delete;
   TlsCall& operator=(const TlsCall&) = delete;
-
- private:
-  [[maybe_unused]] bool restores_tsc_ = false;
 };
 
 }  // namespace rejoin::sim::wire

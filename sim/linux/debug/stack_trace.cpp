@@ -4,7 +4,6 @@
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/prctl.h>
 #include <cstdlib>
 #include <memory>
 #include "model/printable.hpp"
@@ -113,8 +112,7 @@ std::vector<std::string> unwind(::pid_t thread) {
 
 std::vector<std::string> stack_of(::pid_t thread) {
   // Loading a library may use both instructions that GuestWatch has turned off for speed.
-  GuestWatch::allow_cpuid();
-  ::prctl(PR_SET_TSC, PR_TSC_ENABLE, 0, 0, 0);
+  GuestWatch::allow_instructions();
   return stack_trace::unwind(thread);
 }
 

@@ -270,7 +270,7 @@ std::string Guest::await_program() {
 }
 
 Guest::~Guest() {
-  GuestWatch::allow_cpuid();
+  GuestWatch::allow_instructions();
   if (listener_ >= 0) ::close(listener_);
 }
 

@@ -2,6 +2,7 @@
 
 #include <asm/prctl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -51,6 +52,45 @@ void end_wait(int signal) {
   if (signal != SIGCHLD) has_ticked = 1;
 }
 
+volatile std::sig_atomic_t is_counter_off = 0;
+struct ::sigaction other_fault_action {};
+
+// Children inherit the setting, also through execve(2), and so do threads.
+void allow_counter() {
+  ::prctl(PR_SET_TSC, PR_TSC_ENABLE, 0, 0, 0);
+  is_counter_off = 0;
+}
+
+// The instruction runs again. If it faults although the counter is on, the fault is a real one.
+void on_supervisor_fault(int signal, ::siginfo_t* details, void* /*context*/) {
+  int mode = 0;
+  ::prctl(PR_GET_TSC, &mode, 0, 0, 0);
+  allow_counter();
+  if (mode == PR_TSC_SIGSEGV && details->si_code == SI_KERNEL) return;
+  ::sigaction(SIGSEGV, &other_fault_action, nullptr);
+  if (details->si_code <= 0) ::raise(signal);
+}
+
+bool has_fault_handler = false;
+
+// Guests may not read the processor's clock. Where this thread may not either, nothing has to be
+// switched between the two at every call, which takes a virtual machine 2 us. The switch here costs
+// more than a handover, so the counter stays off between watches.
+void forbid_counter() {
+  if (!std::exchange(has_fault_handler, true)) {
+    [[maybe_unused]] static const int registered = ::pthread_atfork(nullptr, nullptr, [] {
+      if (has_fault_handler) allow_counter();
+    });
+    struct ::sigaction action {};
+    action.sa_sigaction = on_supervisor_fault;
+    action.sa_flags = SA_SIGINFO | SA_ONSTACK;
+    ::sigaction(SIGSEGV, &action, &other_fault_action);
+  }
+  if (is_counter_off != 0) return;
+  is_counter_off = 1;
+  ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV, 0, 0, 0);
+}
+
 void mask_ticks(int how) {
   ::sigset_t tick{};
   ::sigemptyset(&tick);
@@ -91,11 +131,9 @@ void GuestWatch::tick_after(Nanoseconds delay) {
 GuestWatch::GuestWatch(std::function<void()> on_tick) : on_tick_(std::move(on_tick)) {
   current_watch = this;
   mask_ticks(SIG_UNBLOCK);
-  // Guests may not read the processor's clock. Where this thread may not either, nothing has to be
-  // switched between the two at every call, which takes a virtual machine 2 us.
-  if (!kAllocatorReadsClock) ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV, 0, 0, 0);
-  // Likewise. Switching costs more than a handover, and the simulator never executes CPUID during
-  // a run, so this lasts until a guest ends. execve(2) resets it for other children.
+  if (!kAllocatorReadsClock) forbid_counter();
+  // The same holds for CPUID, which the simulator never executes during a run. execve(2) allows
+  // it again for other children.
   if (traps_cpuid() && !std::exchange(is_cpuid_off, true)) {
     ::syscall(SYS_arch_prctl, ARCH_SET_CPUID, 0);
   }
@@ -103,11 +141,14 @@ GuestWatch::GuestWatch(std::function<void()> on_tick) : on_tick_(std::move(on_ti
 
 GuestWatch::~GuestWatch() {
   current_watch = nullptr;
-  ::prctl(PR_SET_TSC, PR_TSC_ENABLE, 0, 0, 0);
   mask_ticks(SIG_BLOCK);
 }
 
-void GuestWatch::allow_cpuid() {
+void GuestWatch::allow_instructions() {
+  if (std::exchange(has_fault_handler, false)) {
+    allow_counter();
+    ::sigaction(SIGSEGV, &other_fault_action, nullptr);
+  }
   if (std::exchange(is_cpuid_off, false)) ::syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1);
 }
 

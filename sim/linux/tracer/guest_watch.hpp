@@ -29,8 +29,9 @@ class GuestWatch {
   GuestWatch(const GuestWatch&) = delete;
   GuestWatch& operator=(const GuestWatch&) = delete;
   ~GuestWatch();
-  // A watch forbids this thread to execute CPUID until this is called.
-  static void allow_cpuid();
+  // A watch forbids this thread to execute CPUID until this is called. It forbids RDTSC too, until
+  // this is called or the thread executes it, as it does when it reads a real clock.
+  static void allow_instructions();
 
   // The next system call at this seccomp listener. None: look for a stop, and for a tick.
   [[nodiscard]] static std::optional<::seccomp_notif> next_call(int listener);
