@@ -71,19 +71,21 @@ rejoin_embed(rejoin::reports page_script FILES reports/page/dist/page.js)
 file(GLOB playground CONFIGURE_DEPENDS build/wasm32/playground.html)
 rejoin_embed(rejoin::reports page_playground FILES ${playground})
 
-# The vDSO through which real programs read the virtual clock.
+# The vDSO through which real programs read the virtual clock, and take shortcuts.
 if(REJOIN_REAL)
   set(tracer ${PROJECT_SOURCE_DIR}/sim/linux/tracer)
+  set(shortcuts ${PROJECT_SOURCE_DIR}/sim/linux/shortcuts)
   foreach(name IN ITEMS vdso noisy_vdso)
     set(vdso ${PROJECT_BINARY_DIR}/embedded/rejoin_${name}.so)
     add_custom_command(OUTPUT ${vdso}
-      COMMAND ${CMAKE_CXX_COMPILER} -x c -O2 -fPIC -ffreestanding -fno-stack-protector
+      COMMAND ${CMAKE_CXX_COMPILER} -x c -O2 -fPIC -ffreestanding -fno-stack-protector -mgeneral-regs-only
         -D$<IF:$<STREQUAL:${name},vdso>,PLAIN,NOISY> -I${PROJECT_SOURCE_DIR}
         -fno-asynchronous-unwind-tables -nostdlib -shared -Wl,-T,${tracer}/vdso.lds
         -Wl,-soname,linux-vdso.so.1 -Wl,--hash-style=both -Wl,-Bsymbolic -Wl,--no-undefined
-        -Wl,--build-id=none -o ${vdso} ${tracer}/vdso.c
+        -Wl,--build-id=none -o ${vdso} ${tracer}/vdso.c -x c ${shortcuts}/stub.c
       COMMAND truncate --size=4096 ${vdso}  # only its first page is mapped
-      DEPENDS ${tracer}/vdso.c ${tracer}/clock_noise.h ${tracer}/vdso.lds VERBATIM)
+      DEPENDS ${tracer}/vdso.c ${tracer}/vdso.h ${tracer}/clock_noise.h ${tracer}/vdso.lds
+        ${shortcuts}/stub.c ${shortcuts}/page.h VERBATIM)
     rejoin_embed(rejoin::sim::real ${name}_image FILES ${vdso})
   endforeach()
 endif()

@@ -133,6 +133,7 @@ long Epoll::deliver(const GuestThread& thread, std::uint64_t address, std::size_
     if (ready == 0) continue;
     events.push_back({.events = ready, .data = {.u64 = entry->data}});
     reported.push_back(entry);
+    if ((ready & EPOLLIN) != 0) thread.process->files->note_use(entry->descriptor);
   }
   if (events.empty()) return 0;
   const bool is_copied =

@@ -40,6 +40,9 @@ class Epoll final : public AnonymousFile {
                              std::size_t count_max);
 
   [[nodiscard]] std::uint32_t readiness() override;
+  [[nodiscard]] Forecast forecast() override {
+    return readiness() == 0 ? Forecast{kOffersEmptyPoll} : Forecast{};
+  }
   [[nodiscard]] std::string details() const override;
 
   // ---- For the watched files ----

@@ -188,6 +188,12 @@ void Descriptors::put(int number, Descriptor descriptor) {
   all_[number] = std::move(descriptor);
 }
 
+void Descriptors::note_use(int number) {
+  auto* const at = std::find(recent_.begin(), recent_.end() - 1, number);
+  std::copy_backward(recent_.begin(), at, at + 1);
+  recent_.front() = number;
+}
+
 void Descriptors::erase(int number) {
   const auto index = static_cast<std::size_t>(number);
   used_[index / 64] &= ~(std::uint64_t{1} << index % 64);

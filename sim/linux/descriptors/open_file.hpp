@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/types.h>
 #include <sys/uio.h>
+#include <array>
 
 #include <cerrno>
 #include <csignal>
@@ -85,6 +86,12 @@ struct SignalOwner {
   int descriptor = -1;  // on which O_ASYNC was set, for si_fd
 };
 
+// The results of the next calls on a file, as long as nothing else happens on its machine.
+struct Forecast {
+  unsigned calls = 0;         // as in shortcut_offer
+  std::string_view unread{};  // all that reads would return; valid until the file is next used
+};
+
 class OpenFile {
  public:
   explicit OpenFile(Linux& os) : os_(os) {}
@@ -98,6 +105,7 @@ class OpenFile {
   [[nodiscard]] virtual std::uint32_t readiness() { return kReadable | kWritable; }
   // That a read would find now (FIONREAD).
   [[nodiscard]] virtual std::size_t waiting_bytes() const { return 0; }
+  [[nodiscard]] virtual Forecast forecast() { return {}; }
   // `flags`: those of recv and send (MSG_PEEK, MSG_DONTWAIT).
   virtual Outcome read(GuestThread& thread, const Buffers& to, int flags);
   virtual Outcome write(GuestThread& thread, const Buffers& from, int flags);
@@ -203,11 +211,16 @@ class Descriptors {
   void close_on_exec();
   [[nodiscard]] const std::map<int, Descriptor>& all() const { return all_; }
 
+  // The descriptors that the next calls are likely to use, latest first. They may be closed.
+  [[nodiscard]] const auto& recent() const { return recent_; }
+  void note_use(int number);
+
  private:
   void erase(int number);
 
   std::map<int, Descriptor> all_;
   std::vector<std::uint64_t> used_;  // one bit for each number
+  std::array<int, kShortcutOffersMax> recent_{};
 };
 
 }  // namespace rejoin::sim::real

@@ -8,6 +8,27 @@
 
 namespace rejoin::sim::real {
 
+namespace {
+
+bool draws_stall(const StallOptions& stalls, std::uint64_t random) {
+  return below(random, 1'000'000) < stalls.per_million_calls;
+}
+
+}  // namespace
+
+std::int64_t Linux::undisturbed_calls(std::int64_t most) const {
+  if (crash_ || most <= 0) return 0;
+  auto out = static_cast<std::uint64_t>(most);
+  if (const KnownSpins* const spins = options_.spins) {
+    const auto next = spins->turns.upper_bound(spins->turn);
+    if (next != spins->turns.end()) out = std::min(out, *next - spins->turn - 1);
+  }
+  for (std::uint64_t n = 0; options_.stalls.longest != 0 && n < out; ++n) {
+    if (draws_stall(options_.stalls, later_random(n + 1))) out = n;
+  }
+  return static_cast<std::int64_t>(out);
+}
+
 void Linux::arm_crash(std::uint64_t key, std::function<void()> crash) {
   crash_ = std::move(crash);
   crash_key_ = key;
@@ -40,7 +61,7 @@ bool Linux::stalls_after_call(GuestThread& thread) {
   constexpr std::uint64_t kInstructionsMax = 4'096;
   const StallOptions& stalls = options_.stalls;
   if (stalls.longest == 0 || thread.reply.kind != GuestReply::Kind::result) return false;
-  if (below(random(), 1'000'000) >= stalls.per_million_calls) return false;
+  if (!draws_stall(stalls, random())) return false;
   const Nanoseconds most = stalls.longest >> below(random(), kOctaves);
   const Nanoseconds length =
       most - static_cast<Nanoseconds>(random() % static_cast<std::uint64_t>(most / 2 + 1));

@@ -30,7 +30,8 @@ namespace rejoin::sim::real {
 namespace {
 
 // What a system call takes. Programs that look at the clock until time has passed get there.
-constexpr Nanoseconds kCallCost = 1'000;
+constexpr Nanoseconds kCallCost = kShortcutCallCost;
+constexpr std::uint64_t kRandomStep = 0x9e37'79b9'7f4a'7c15U;
 
 bool reads_clock(long call) {
   return call == SYS_clock_gettime || call == SYS_gettimeofday || call == SYS_getrusage;
@@ -172,8 +173,12 @@ void Linux::fire_alarms() {
 }
 
 std::uint64_t Linux::random() {
-  entropy_ += 0x9e37'79b9'7f4a'7c15U;
-  return mix(entropy_, 1);
+  entropy_ += kRandomStep;
+  return later_random(0);
+}
+
+std::uint64_t Linux::later_random(std::uint64_t n) const {
+  return mix(entropy_ + n * kRandomStep, 1);
 }
 
 // ---- Waiting -------------------------------------------------------------------------------

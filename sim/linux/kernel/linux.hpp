@@ -230,6 +230,8 @@ class Linux {
  private:
   void fire_alarms();
   [[nodiscard]] GuestThread* choose();
+  // The result of the `n`th next call of `random`.
+  [[nodiscard]] std::uint64_t later_random(std::uint64_t n) const;
   void go_on(GuestThread& thread);
   // False: the thread cannot go on now.
   [[nodiscard]] bool answer(GuestThread& thread);
@@ -238,6 +240,13 @@ class Linux {
   [[nodiscard]] bool stalls_after_call(GuestThread& thread);
   [[nodiscard]] bool yields_before_spin(GuestThread& thread);
   void stall(GuestThread& thread, Nanoseconds length, std::int64_t& instructions);
+  // So many more calls are certain to meet no crash point, stall or known spin, up to `most`.
+  [[nodiscard]] std::int64_t undisturbed_calls(std::int64_t most) const;
+  // These are in shortcuts/shortcuts.cpp. The thread may answer so many calls before that time.
+  void offer_shortcuts(GuestThread& thread, std::int64_t calls, Nanoseconds deadline);
+  // Carries out the calls that it has answered, and counts them off its turn. False: it cannot go
+  // on.
+  [[nodiscard]] bool follow_shortcuts(GuestThread& thread, int& turn);
   [[nodiscard]] bool handle(GuestThread& thread, const GuestStop& stop);
   [[nodiscard]] bool after_call(GuestThread& thread);
   [[nodiscard]] bool charge_computing(GuestThread& thread, CallEffect effect);
@@ -308,6 +317,8 @@ class Linux {
   std::uint64_t crash_key_ = 0;
   std::uint64_t calls_since_armed_ = 0;
   bool has_sanitizer_ = false;
+  std::int64_t offered_calls_ = 0;  // to the running thread
+  PastBuffer past_buffer_{};
   bool has_crashed_ = false;  // in this call of `run`
   std::int64_t step_budget_ = 0;
   Nanoseconds next_step_grant_ = 0;

@@ -28,6 +28,7 @@ constexpr int kIterationPollsMax = 64;
 
 // A shorter streak of computing costs no time.
 constexpr std::int64_t kFreeLength = 500;
+constexpr std::int64_t kPollWeight = 8;
 
 CallEffect poll_if(bool is_fruitless, CallEffect otherwise = CallEffect::work) {
   return is_fruitless ? CallEffect::poll : otherwise;
@@ -116,6 +117,14 @@ void PollingStreak::on_news() {
   naps_to_skip_ = 1;
 }
 
+std::int64_t PollingStreak::free_polls() const {
+  return (polling::kNapsAfter - polled_) / polling::kPollCost;
+}
+
+std::int64_t ComputingStreak::free_calls() const {
+  return (polling::kFreeLength - length_) / polling::kPollWeight;
+}
+
 bool ComputingStreak::is_long() const {
   return length_ > polling::kFreeLength;
 }
@@ -128,7 +137,6 @@ bool ComputingStreak::take_preemption() {
 Nanoseconds ComputingStreak::count(long call, CallEffect effect, Nanoseconds idle) {
   using polling::kFreeLength;
   constexpr std::int64_t kLengthMax = 1'000;
-  constexpr std::int64_t kPollWeight = 8;
   constexpr std::int64_t kOtherCallWeight = 16;
   constexpr Nanoseconds kHandoverCostMax = 20'000;
   constexpr Nanoseconds kPollCostMax = 2 * kMillisecond;
@@ -142,7 +150,7 @@ Nanoseconds ComputingStreak::count(long call, CallEffect effect, Nanoseconds idl
   if (call == SYS_epoll_pwait && effect == CallEffect::poll && (polls_left_ > 0 || is_long())) {
     polls_left_ = std::max(polls_left_ - 1, 0);
     polls_ = is_long() ? polls_ + 1 : 0;
-    return lengthen(kPollWeight, kPollCostMax);
+    return lengthen(polling::kPollWeight, kPollCostMax);
   }
   if (effect != CallEffect::work) return 0;
   switch (call) {

@@ -34,6 +34,8 @@ class PollingStreak {
   [[nodiscard]] Nanoseconds count(std::uint64_t site);
   // Something has happened that the thread may be waiting for.
   void on_news();
+  // So many more polls are certain to be followed by no nap.
+  [[nodiscard]] std::int64_t free_polls() const;
 
  private:
   Nanoseconds polled_ = 0;
@@ -54,6 +56,8 @@ class ComputingStreak {
   // are stopped, and its monitor preempts only a goroutine that it sees running.
   [[nodiscard]] bool take_preemption();
   [[nodiscard]] bool is_long() const;
+  // So many more calls are certain to cost nothing in addition.
+  [[nodiscard]] std::int64_t free_calls() const;
 
  private:
   std::int64_t length_ = 0;

@@ -146,8 +146,11 @@ void Linux::go_on(GuestThread& thread) {
       return fail(
           {"out-of-memory", printable(thread.process->program) + " uses more than its `memory`"});
     guest.preemption().set_limits(spin_limits(thread));
+    if (guest.has_call_site()) {
+      offer_shortcuts(thread, ready_.empty() ? INT32_MAX : turn - 1, now_ + scheduling::kAheadMax);
+    }
     const GuestStop stop = guest.go_on(thread.real, std::exchange(thread.reply, {}));
-    if (!handle(thread, stop) || is_over_) return;
+    if (!follow_shortcuts(thread, turn) || !handle(thread, stop) || is_over_) return;
     // A thread that only reads the clock is waiting for another one, as Erlang's schedulers do.
     const bool only_waits = clock_.page().reads >= clock_.page().reads_max;
     if (only_waits && !ready_.empty()) return ready_.push_back(&thread);

@@ -100,6 +100,7 @@ struct GuestThread {
   std::size_t moved = 0;         // bytes that the call has written so far
   std::array<std::shared_ptr<OpenFile>, 6> argument_files{};  // held until the call returns
   std::shared_ptr<OpenFile> opened{};  // by the call, and not yet a descriptor
+  PastBuffer* past_buffer = nullptr;   // while a shortcut of the thread is carried out
 
   // ---- Before that call ----
   long last_call = -1;
@@ -128,7 +129,7 @@ struct GuestThread {
 
   [[nodiscard]] std::uint64_t arg(std::size_t n) const { return call.args[n]; }
   [[nodiscard]] int int_arg(std::size_t n) const { return static_cast<int>(call.args[n]); }
-  [[nodiscard]] GuestMemory memory() const { return GuestMemory(real); }
+  [[nodiscard]] GuestMemory memory() const { return GuestMemory(real, past_buffer); }
 };
 
 // A waiting thread. It is stale when that wait is over, but always safe to test: the objects of

@@ -24,6 +24,10 @@ class UdpSocket final : public InetSocket {
   long set_option(int level, int name, std::string_view value) override;
   long get_option(int level, int name, std::string& value) override;
   [[nodiscard]] std::uint32_t readiness() override;
+  [[nodiscard]] Forecast forecast() override {
+    const bool is_empty = error_ == 0 && queue_.empty();
+    return is_empty && is_nonblocking() ? Forecast{kOffersEmptyRead} : Forecast{};
+  }
   [[nodiscard]] std::size_t waiting_bytes() const override;
 
  private:

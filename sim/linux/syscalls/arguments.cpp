@@ -11,6 +11,7 @@ int AnyFd::decode(GuestThread& thread, std::size_t index) {
   std::shared_ptr<OpenFile>& held = thread.argument_files[index];
   if (!held) held = thread.process->files->find(number);
   file = held;
+  if (file && file->has_readiness()) thread.process->files->note_use(number);
   return file ? 0 : -EBADF;
 }
 

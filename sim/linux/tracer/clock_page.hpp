@@ -1,9 +1,12 @@
 // What supervised programs read the time from: one page that they share with us, beside the code of
-// vdso.c, which is its own copy of this layout.
+// vdso.c. vdso.h is its copy of this layout.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+
+#include "sim/linux/shortcuts/page.h"
 
 namespace rejoin::sim::real {
 
@@ -20,7 +23,9 @@ struct ClockPage {
   Nanoseconds read_cost = 0;    // by which a read moves `now`, without noise
   std::uint64_t noise = 0;      // these two are the state of clock_noise.h
   std::uint32_t noise_phase = 0;
+  alignas(64) shortcut_page shortcuts{};
 };
+static_assert(offsetof(ClockPage, shortcuts) == 64 && sizeof(ClockPage) <= kPageSize);  // vdso.lds
 
 // The page of one machine. Without memory for it `file` is below 0, and the page is nobody else's.
 class GuestClock {

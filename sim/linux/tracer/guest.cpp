@@ -60,6 +60,12 @@ int wait_for(::pid_t thread) {
   return status;
 }
 
+char* place_in(PastBuffer& buffer, std::uint64_t address, std::size_t size) {
+  const std::uint64_t offset = address - buffer.address;
+  const bool fits = offset <= buffer.bytes.size() && size <= buffer.bytes.size() - offset;
+  return fits ? buffer.bytes.data() + offset : nullptr;
+}
+
 }  // namespace
 
 ::user_regs_struct registers_of(::pid_t thread) {
@@ -82,6 +88,11 @@ void load_arguments(::pid_t thread, ::user_regs_struct registers,
 // ---- Memory --------------------------------------------------------------------------------
 
 bool GuestMemory::read(std::uint64_t address, void* out, std::size_t size) const {
+  if (past_ != nullptr) {
+    const char* const from = place_in(*past_, address, size);
+    if (from != nullptr) std::copy_n(from, size, static_cast<char*>(out));
+    return from != nullptr;
+  }
   const ::iovec here{out, size};
   const ::iovec there{reinterpret_cast<void*>(address), size};
   return size == 0 ||
@@ -89,6 +100,11 @@ bool GuestMemory::read(std::uint64_t address, void* out, std::size_t size) const
 }
 
 bool GuestMemory::write(std::uint64_t address, const void* data, std::size_t size) const {
+  if (past_ != nullptr) {
+    char* const to = place_in(*past_, address, size);
+    if (to != nullptr) std::copy_n(static_cast<const char*>(data), size, to);
+    return to != nullptr;
+  }
   const ::iovec here{const_cast<void*>(data), size};
   const ::iovec there{reinterpret_cast<void*>(address), size};
   return size == 0 ||
@@ -234,6 +250,8 @@ bool Guest::release(::pid_t thread, Standing& standing, GuestReply reply) {
 GuestStop Guest::await(::pid_t thread) {
   GuestStop out;
   preemption_.begin();
+  noticed_log_bytes_ = 0;
+  bool may_leave_stub = true;
   for (;;) {
     if (const auto asked = GuestWatch::next_call(listener_)) {
       // Nobody else goes on, but one that vfork has held back and that has just been let go.
@@ -248,11 +266,23 @@ GuestStop Guest::await(::pid_t thread) {
     if (who == thread && understand(thread, status, out)) return out;
     if (who < 0 && errno == ECHILD) return {.kind = GuestStop::Kind::ended};
     if (!GuestWatch::take_tick()) continue;
+    notice_shortcuts();
     const Preemption::Verdict verdict = preemption_.on_tick(thread);
     if (verdict.hangs) return {.kind = GuestStop::Kind::hangs};
+    // All threads share the stub's stack. Only once, because a program can write to that page.
+    const bool is_in_stub = clock_.page().shortcuts.program_stack != 0;
+    if (verdict.spin && is_in_stub && std::exchange(may_leave_stub, false)) {
+      trace(PTRACE_CONT, thread, 0, 0);
+      continue;
+    }
     if (verdict.spin) return {.kind = GuestStop::Kind::spins, .spin = *verdict.spin};
     if (verdict.other_stop && understand(thread, *verdict.other_stop, out)) return out;
   }
+}
+
+void Guest::notice_shortcuts() {
+  const unsigned log_bytes = clock_.page().shortcuts.log_bytes;
+  if (std::exchange(noticed_log_bytes_, log_bytes) != log_bytes) preemption_.begin();
 }
 
 bool Guest::understand(::pid_t thread, int status, GuestStop& out) {
@@ -267,6 +297,7 @@ bool Guest::understand(::pid_t thread, int status, GuestStop& out) {
   switch (event_of(status)) {
     case PTRACE_EVENT_SECCOMP: {
       has_reservations_ |= exempt_reservation(thread, memory_bytes_);
+      notice_shortcuts();
       if (grows_heap(thread) && preemption_.on_heap_growth()) {
         out = {.kind = GuestStop::Kind::spins, .spin = Spin::allocates};
         return true;
@@ -310,6 +341,7 @@ bool Guest::understand(::pid_t thread, int status, GuestStop& out) {
     end_large_mapping(thread);
   }
   const bool is_ours = signal == kSystemCallStop || event_of(status) != 0 ||
+                       ((signal == SIGSEGV || signal == SIGBUS) && skips_copy_of_stub(thread)) ||
                        (signal == SIGSEGV && emulates_instruction(thread));
   if (is_ours && signal == SIGSEGV && clock_.page().reads >= clock_.page().reads_max) {
     out = {.kind = GuestStop::Kind::spins, .spin = Spin::reads_clock};
@@ -320,6 +352,17 @@ bool Guest::understand(::pid_t thread, int status, GuestStop& out) {
     return false;
   }
   out = {.kind = GuestStop::Kind::signal, .number = signal};
+  return true;
+}
+
+// The program has passed a bad pointer. The stub sees that bytes are left, and makes the real call.
+bool Guest::skips_copy_of_stub(::pid_t thread) const {
+  constexpr std::uint16_t kRepeatedMove = 0xa4f3;
+  if (clock_.page().shortcuts.program_stack == 0) return false;
+  ::user_regs_struct r = registers_of(thread);
+  if (GuestMemory(thread).get<std::uint16_t>(r.rip) != kRepeatedMove) return false;
+  r.rip += sizeof kRepeatedMove;
+  set_registers(thread, r);
   return true;
 }
 

@@ -108,6 +108,8 @@ class Guest {
   [[nodiscard]] ::pid_t first() const { return first_; }
   // False: this place lays memory out anew for each run, and programs may notice.
   [[nodiscard]] bool has_fixed_addresses() const { return has_fixed_addresses_; }
+  // Whether one of its programs can take shortcuts (shortcuts/page.h).
+  [[nodiscard]] bool has_call_site() const { return has_call_site_; }
 
   [[nodiscard]] Preemption& preemption() { return preemption_; }
 
@@ -171,6 +173,9 @@ class Guest {
   // None of our business: it went on.
   [[nodiscard]] bool understand(::pid_t thread, int status, GuestStop& out);
   [[nodiscard]] bool emulates_instruction(::pid_t thread);
+  [[nodiscard]] bool skips_copy_of_stub(::pid_t thread) const;
+  // A shortcut ends a computation as any system call does.
+  void notice_shortcuts();
   [[nodiscard]] bool finish_execute(::pid_t thread);
   void abandon_execute(::pid_t thread);
 
@@ -179,6 +184,8 @@ class Guest {
   int listener_ = -1;
   GuestClock& clock_;  // of its machine
   bool has_fixed_addresses_ = true;
+  bool has_call_site_ = false;
+  unsigned noticed_log_bytes_ = 0;
   Preemption preemption_;
   std::uint64_t memory_bytes_ = 0;
   bool has_reservations_ = false;
@@ -191,10 +198,17 @@ class Guest {
   std::map<::pid_t, Standing> standing_;
 };
 
+// The one buffer of a call that has already returned, as it was during the call.
+struct PastBuffer {
+  std::uint64_t address = 0;
+  std::string bytes{};
+};
+
 // Memory of a thread that stands still.
 class GuestMemory {
  public:
-  explicit GuestMemory(::pid_t thread) : thread_(thread) {}
+  // With `past`, there is no other memory.
+  explicit GuestMemory(::pid_t thread, PastBuffer* past = nullptr) : thread_(thread), past_(past) {}
   // False: it has no such memory.
   bool read(std::uint64_t address, void* out, std::size_t size) const;
   bool write(std::uint64_t address, const void* data, std::size_t size) const;
@@ -213,6 +227,7 @@ class GuestMemory {
 
  private:
   ::pid_t thread_;
+  PastBuffer* past_;
 };
 
 // These two need a thread in a ptrace stop.

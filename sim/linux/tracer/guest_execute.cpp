@@ -18,6 +18,7 @@
 #include <cstring>
 #include <utility>
 
+#include "sim/linux/shortcuts/call_site.hpp"
 #include "sim/linux/tracer/guest.hpp"
 #include "sim/linux/tracer/guest_filter.hpp"
 #include "sim/linux/tracer/initial_stack.hpp"
@@ -165,6 +166,10 @@ bool Guest::finish_execute(::pid_t thread) {
   // execve allows CPUID again (arch_prctl(2)).
   if (traps_cpuid()) inject(thread, registers, {SYS_arch_prctl, {ARCH_SET_CPUID, 0}});
   ::ptrace(PTRACE_POKETEXT, thread, registers.rip, code);
+
+  const std::uint64_t stub = vdso + GuestMemory(thread).get<::Elf64_Ehdr>(vdso).e_entry;
+  has_call_site_ |= patch_call_site(
+      thread, {.file = next_program_.file, .entry = stack.host_value(AT_ENTRY), .stub = stub});
 
   // Without a stack the program dies of SIGSEGV, as it does when execve fails this late.
   registers.rsp =

@@ -1,20 +1,10 @@
 // The vDSO that a supervised program gets in place of the kernel's: it reads the time from the page
-// behind it, without a system call. ClockPage (clock_page.hpp) is the layout of that page.
+// behind it, without a system call.
 //
 // It is compiled with and without NOISY. Stalls count instructions, so even a branch would change
 // the runs that have no noise.
 #include "sim/linux/tracer/clock_noise.h"
-
-struct clock_page {
-  long now;
-  long wall_offset;
-  unsigned reads;
-  unsigned reads_max;
-  long read_cost;
-  unsigned long noise;
-  unsigned noise_phase;
-};
-extern volatile struct clock_page clock_page __attribute__((visibility("hidden")));
+#include "sim/linux/tracer/vdso.h"
 
 enum { CLOCK_GETTIME = 228, CLOCK_GETRES = 229, BOOT_TIME = 1000 };
 #define SECOND 1000000000L

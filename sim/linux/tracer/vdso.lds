@@ -1,4 +1,5 @@
 /* One page of code, and behind it the page that the program shares with its supervisor. */
+ENTRY(enter_shortcut)
 SECTIONS
 {
   . = SIZEOF_HEADERS;
@@ -10,9 +11,10 @@ SECTIONS
   .gnu.version_d : { *(.gnu.version_d) }
   .dynamic : { *(.dynamic) } :text :dynamic
   .rodata : { *(.rodata*) } :text
-  .text : { *(.text*) . = ALIGN(4096); clock_page = .; } :text
+  .text : { *(.text*) . = ALIGN(4096); clock_page = .; shortcut_page = . + 64; } :text
   /DISCARD/ : { *(.note*) *(.comment) *(.data*) *(.bss*) *(.got*) *(.plt*) *(.eh_frame*) }
 }
+ASSERT(clock_page == 4096, "the code must fit into one page")
 PHDRS
 {
   text PT_LOAD FLAGS(5) FILEHDR PHDRS;

@@ -26,7 +26,7 @@ class Simulator:
         self.rejoin = rejoin
         self.directory = directory
 
-    def run(self, program, timeline, *flags, nodes=1, system=None, **fields):
+    def run(self, program, timeline, *flags, nodes=1, system=None, trace="kind=logged", **fields):
         """Returns the finished `rejoin run`. Its `lines` are what the programs have printed."""
         scenario = {
             "format": 1,
@@ -38,7 +38,7 @@ class Simulator:
         }
         file = self.directory / "scenario.yaml"
         file.write_text(json.dumps(scenario))
-        command = [self.rejoin, "run", file, "--trace", "kind=logged", *flags]
+        command = [self.rejoin, "run", file, "--trace", trace, *flags]
         done = subprocess.run(command, capture_output=True, text=True, errors="replace", timeout=120, cwd=self.directory)
         done.lines = re.findall(r"Logged\{(.*)\}$", done.stdout, re.MULTILINE)
         if "may not be traced" in done.stdout or "cannot be handed over" in done.stdout:

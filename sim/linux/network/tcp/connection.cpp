@@ -248,6 +248,8 @@ void Connection::await_fin() {
 
 void Connection::on_settings_changed() {
   flight_.use_reno(settings.is_reno);
+  const bool has_new_low_mark =
+      std::exchange(known_low_mark_, settings.receive_low_mark) != settings.receive_low_mark;
   if (state_ == State::closed || state_ == State::listen || state_ == State::time_wait ||
       is_opening()) {
     return;
@@ -260,7 +262,8 @@ void Connection::on_settings_changed() {
     keepalive_deadline_ = std::min(
         keepalive_deadline_, std::max(now(), counters_.heard_at + settings.keep_idle_s * kSecond));
   }
-  if (is_readable()) events_ |= EPOLLIN | EPOLLRDNORM;
+  // No other option wakes a reader (tcp_set_rcvlowat).
+  if (has_new_low_mark && is_readable()) events_ |= EPOLLIN | EPOLLRDNORM;
   report_room();
 }
 

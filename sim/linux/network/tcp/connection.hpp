@@ -237,6 +237,7 @@ class Connection {
   bool is_passive_ = false;
   bool is_orphan_ = false;
   bool is_read_shut_ = false;
+  int known_low_mark_ = 1;  // when the settings last changed
   bool is_write_shut_ = false;
   int error_ = 0;
   std::uint32_t events_ = 0;

@@ -69,6 +69,33 @@ std::uint32_t TcpSocket::readiness() {
   return block_->readiness() | (error_ != 0 ? EPOLLERR : 0U);
 }
 
+Forecast TcpSocket::forecast() {
+  if (is_listening()) {
+    return accept_queue_.empty() && is_nonblocking() ? Forecast{kOffersEmptyAccept} : Forecast{};
+  }
+  if (error_ != 0 || !block_->can_write() || block_->has_mark() || block_->is_at_mark() ||
+      options_.receive_low_water != 1 || settings().unsent_low_mark != 0 ||
+      settings().pacing_rate_max != UINT64_MAX) {
+    return {};
+  }
+  // On this machine, each segment has its effects at once. A client of the simulator that has
+  // nothing left to send reacts only to data.
+  const bool is_near = block_->peer.is_none();
+  if (is_near) {
+    const ControlBlock* const other = tcp_.other_end(*block_);
+    if (block_->unsent() != 0 || other == nullptr || !other->client || other->unsent() != 0 ||
+        (other->readiness() & EPOLLOUT) == 0) {
+      return {};
+    }
+  }
+  Forecast out{.calls = kOffersOptions, .unread = block_->readable()};
+  if (block_->is_read_shut() && block_->has_received_fin()) out.calls |= kOffersEndOfFile;
+  if (!block_->is_read_shut() && is_nonblocking()) out.calls |= kOffersEmptyRead;
+  if (block_->send_room() > kShortcutLogBytes)
+    out.calls |= is_near ? kOffersLastWrite : kOffersWrite;
+  return out;
+}
+
 // ---- Names ---------------------------------------------------------------------------------
 
 long TcpSocket::bind(GuestThread& /*thread*/, const SocketAddress& address) {

@@ -32,6 +32,7 @@ class TcpSocket final : public InetSocket, private TcpOwner {
 
   // ---- OpenFile ----
   [[nodiscard]] std::uint32_t readiness() override;
+  [[nodiscard]] Forecast forecast() override;
   [[nodiscard]] std::size_t waiting_bytes() const override;
   Outcome control(GuestThread& thread, unsigned request, std::uint64_t argument) override;
   Outcome linger(GuestThread& thread) override;
