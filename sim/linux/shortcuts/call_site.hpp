@@ -1,6 +1,6 @@
 // Makes a new program call the stub for shortcuts (page.h).
 //
-// Go makes its network calls through one function, which has been the same since Go 1.19. Any other
+// Go makes its network calls through one or two functions, which are known by their code. Any other
 // program stays as it is, and hands all its calls over.
 #pragma once
 
@@ -17,6 +17,6 @@ struct LoadedProgram {
 };
 
 // `thread` is in a ptrace stop before its first instruction. Returns whether it has such a site.
-[[nodiscard]] bool patch_call_site(::pid_t thread, const LoadedProgram& program);
+[[nodiscard]] bool patch_call_sites(::pid_t thread, const LoadedProgram& program);
 
 }  // namespace rejoin::sim::real

@@ -102,17 +102,21 @@ __attribute__((used, visibility("hidden"))) int answer_call(struct shortcut_call
   return 1;
 }
 
-// The call site has Go's registers, and is followed by the `syscall` instruction, which an answer
-// skips. Stalls count instructions, and happen without offers. That path therefore has no compiled
-// code. A goroutine's stack may be nearly full, so the other path runs on a stack in the page.
+// There is an entry for each kind of call site. A site is followed by the `syscall` instruction,
+// which an answer skips. Stalls count instructions, and happen without offers, so that path has no
+// compiled code. A goroutine's stack may be nearly full, so the other path uses a stack in the
+// page.
 _Static_assert(__builtin_offsetof(struct shortcut_page, deadline) == 272, "the top of the stack");
 __asm__(
     ".pushsection .text\n"
     ".globl enter_shortcut\n"
     ".hidden enter_shortcut\n"
+    ".balign 16\n"
     "enter_shortcut:\n"
+    "  xor %r8d, %r8d; mov $281, %eax; jmp 2f\n"
+    ".balign 16\n"
     "  mov %rsi, %r10; mov %rdi, %rdx; mov %rcx, %rsi; mov %rbx, %rdi\n"
-    "  cmpq $0, shortcut_page(%rip)\n"
+    "2: cmpq $0, shortcut_page(%rip)\n"
     "  je 1f\n"
     "  mov %rsp, shortcut_page+8(%rip)\n"
     "  lea shortcut_page+272-8(%rip), %rsp\n"

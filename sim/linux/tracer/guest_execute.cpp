@@ -168,7 +168,7 @@ bool Guest::finish_execute(::pid_t thread) {
   ::ptrace(PTRACE_POKETEXT, thread, registers.rip, code);
 
   const std::uint64_t stub = vdso + GuestMemory(thread).get<::Elf64_Ehdr>(vdso).e_entry;
-  has_call_site_ |= patch_call_site(
+  has_call_site_ |= patch_call_sites(
       thread, {.file = next_program_.file, .entry = stack.host_value(AT_ENTRY), .stub = stub});
 
   // Without a stack the program dies of SIGSEGV, as it does when execve fails this late.

@@ -1,5 +1,5 @@
-// Makes random network calls through Go's call site, for shortcuts_cases.py. With -DHANDS_OVER, two
-// instructions of that site change places, so that the simulator does not recognize it.
+// Makes random network calls through Go's call sites, for shortcuts_cases.py. With -DHANDS_OVER, two
+// instructions of each site change places, so that the simulator does not recognize it.
 //
 // usage: shortcuts NODE_NUMBER [scribble]
 #define _GNU_SOURCE
@@ -20,11 +20,15 @@
 
 #ifdef HANDS_OVER
 #define LAST_MOVES "mov %rbx, %rdi; mov %rcx, %rsi"
+#define POLL_MOVES "mov $281, %eax; mov $0, %r8"
 #else
 #define LAST_MOVES "mov %rcx, %rsi; mov %rbx, %rdi"
+#define POLL_MOVES "mov $0, %r8; mov $281, %eax"
 #endif
 __asm__(".text; .balign 32; site: mov %rsi, %r10; mov %rdi, %rdx; " LAST_MOVES
         "; syscall; cmp $-4095, %rax; jbe 1f; 1: ret");
+__asm__(".balign 32; poll_site: mov 8(%rsp), %edi; mov 16(%rsp), %rsi; mov 24(%rsp), %edx;"
+        "mov 28(%rsp), %r10d; " POLL_MOVES "; syscall; mov %eax, 32(%rsp); ret");
 
 enum { THREADS = 3, ROUNDS = 400, SOCKETS = 5, PAGE = 4096, BUFFER = 3000 };
 static int node;
@@ -41,6 +45,19 @@ static long call(long number, long a, long b, long c, long d, long e) {
                    : "rdx", "r10", "memory", "cc");
   const long flags = r11;
   shortcuts[number] += flags == 0;
+  return result;
+}
+
+// It is counted as epoll_wait.
+static int old_poll(long poller, struct epoll_event* events, long count) {
+  register long r11 __asm__("r11");
+  int result;
+  __asm__ volatile("push $0; push %4; push %3; push %2; call poll_site; add $24, %%rsp; pop %%rax"
+                   : "=&a"(result), "=&r"(r11)
+                   : "r"(poller), "r"(events), "r"(count)
+                   : "rcx", "rdx", "rsi", "rdi", "r8", "r10", "memory", "cc");
+  const long flags = r11;
+  shortcuts[SYS_epoll_wait] += flags == 0;
   return result;
 }
 
@@ -80,7 +97,9 @@ static void* work(void* argument) {
       const int kind = left > 12 ? 0 : DRAW(100);
       int opened = -1;
       long result = 0;
-      if (kind < 15) {
+      if (kind >= 10 && kind < 15) {
+        result = old_poll(poller, events, 4);
+      } else if (kind < 10) {
         result = call(SYS_epoll_pwait, poller, (long)events, DRAW(20) == 0 ? 0 : 4, 0, 0);
       } else if (kind < 45) {
         result = call(SYS_read, *one, buffer, size, 0, 0);
@@ -133,7 +152,7 @@ int main(int count, char** words) {
   pthread_t threads[THREADS];
   for (long n = 0; n < THREADS; ++n) pthread_create(&threads[n], NULL, work, (void*)n);
   for (long n = 0; n < THREADS; ++n) pthread_join(threads[n], NULL);
-  printf("shortcuts %5ld %5ld %5ld %5ld %5ld %5ld\n", shortcuts[SYS_read], shortcuts[SYS_write],
+  printf("shortcuts %5ld %5ld %5ld %5ld %5ld %5ld %5ld\n", shortcuts[SYS_epoll_wait], shortcuts[SYS_read], shortcuts[SYS_write],
          shortcuts[SYS_recvfrom], shortcuts[SYS_setsockopt], shortcuts[SYS_epoll_pwait], shortcuts[SYS_accept4]);
   pause();
 }
