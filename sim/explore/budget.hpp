@@ -6,6 +6,7 @@
 #include "model/roles.hpp"
 #include "model/schedule.hpp"
 #include "model/system.hpp"
+#include "sim/explore/time_limit.hpp"
 
 namespace rejoin::sim {
 
@@ -14,6 +15,12 @@ namespace rejoin::sim {
   if (capabilities_of(schedule).is_predictable) return std::nullopt;
   if (has_rounds(schedule)) return 90s;
   return has_trait(schedule.cluster.system, &SystemSpec::is_program) ? Duration(45s) : 5min;
+}
+
+// The limit begins now.
+[[nodiscard]] inline TimeLimit limit_of(std::optional<Duration> time_max) {
+  if (!time_max) return {};
+  return TimeLimit(std::chrono::floor<std::chrono::milliseconds>(*time_max));
 }
 
 // The default budget allows this many runs, however slow they are.

@@ -41,7 +41,8 @@ struct TrialTask {
   Signature signature{};
   Bytes variation{};
   bool setup_may_fail = true;
-  REJOIN_FIELDS(question, seed, schedule, signature, variation, setup_may_fail)
+  TrialDetail detail{};
+  REJOIN_FIELDS(question, seed, schedule, signature, variation, setup_may_fail, detail)
 };
 
 struct Drawn {
@@ -173,7 +174,11 @@ std::vector<Bytes> guesses_for(const TrialTask& task, const RunOptions& options)
   std::vector<Bytes> out;
   const auto schedule = decode_schedule(task.schedule);
   CHECK_THAT(schedule.has_value());
-  const RunRecord record = run(*schedule, options);
+  RunOptions shortened = options;
+  shortened.ends_at_violation_of = task.signature.what;
+  RunRecord record = run(*schedule, shortened);
+  // The first violation of the invariant may have another signature.
+  if (violation_of(task.signature, record) == nullptr) record = run(*schedule, options);
   const Violation* const violation = violation_of(task.signature, record);
   if (violation == nullptr) return out;
   for (const Schedule& each : focused(*schedule, record, *violation))
@@ -227,7 +232,9 @@ Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& opti
     }
     case Question::run_schedule: {
       const auto schedule = decode_schedule(task->schedule);
-      return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail)
+      RunOptions own = options;
+      own.has_controls = task->detail == TrialDetail::full;
+      return encode(schedule ? run_trial(*schedule, own, task->setup_may_fail)
                              : without_schedule(0, schedule.error()));
     }
     case Question::run_incident: {
@@ -292,7 +299,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   std::map<std::string, std::map<std::string, std::uint64_t>> phases;
   RunOptions counting = options;
   Reached reached;
-  const bool finds_causes = runs_programs(schedule);
+  const bool finds_causes = options.has_controls && runs_programs(schedule);
   counting.verdict_only = !finds_causes && samples == nullptr;
   counting.incidents = finds_causes;
   counting.phases = &phases;
@@ -406,14 +413,15 @@ Trial trial_of(std::uint64_t seed, const Workers::Death& death) {
 Bytes task_of_seed(std::uint64_t seed) {
   return encode(TrialTask{.question = Question::run_seed, .seed = seed});
 }
-Bytes task_of_schedule(const Schedule& schedule) {
+Bytes task_of_schedule(const Schedule& schedule, TrialDetail detail) {
   return encode(TrialTask{.question = Question::run_schedule,
                           .schedule = encode_schedule(schedule),
-                          .setup_may_fail = false});
+                          .setup_may_fail = false,
+                          .detail = detail});
 }
-Bytes task_of_candidate(const Schedule& schedule) {
-  return encode(
-      TrialTask{.question = Question::run_schedule, .schedule = encode_schedule(schedule)});
+Bytes task_of_candidate(const Schedule& schedule, TrialDetail detail) {
+  return encode(TrialTask{
+      .question = Question::run_schedule, .schedule = encode_schedule(schedule), .detail = detail});
 }
 Bytes task_of_draw(std::uint64_t seed, const Bytes& variation) {
   return encode(TrialTask{.question = Question::draw, .seed = seed, .variation = variation});

@@ -107,7 +107,8 @@ struct Trial {
     std::vector<StrikeWindow>* windows = nullptr, DrawnFeatures* drawn = nullptr);
 // Runs it here. `options.expectations` false: every violation is a failure. With
 // `setup_may_fail`, a setup error makes the trial vacuous and is its warning; else it is thrown.
-// `samples` receives those of `options.measurements`.
+// `samples` receives those of `options.measurements`. Without `options.has_controls`, the trial has
+// no causes either.
 [[nodiscard]] Trial run_trial(const Schedule& schedule, const RunOptions& options,
                               bool setup_may_fail = false,
                               std::vector<std::vector<std::int64_t>>* samples = nullptr);
@@ -130,11 +131,17 @@ struct Portrait {
 };
 using Portray = std::function<Portrait(const Schedule&, const Signature&)>;
 
+// With `verdict`, a trial has no causes and none of the warnings of control runs. For a real program,
+// each of those takes another run.
+enum class TrialDetail : std::uint8_t { full, verdict };
+
 // Tasks of a worker: a run of what a seed draws; of a schedule; what a seed draws.
 [[nodiscard]] Bytes task_of_seed(std::uint64_t seed);
-[[nodiscard]] Bytes task_of_schedule(const Schedule& schedule);
+[[nodiscard]] Bytes task_of_schedule(const Schedule& schedule,
+                                     TrialDetail detail = TrialDetail::full);
 // Of a changed schedule, whose setup may fail.
-[[nodiscard]] Bytes task_of_candidate(const Schedule& schedule);
+[[nodiscard]] Bytes task_of_candidate(const Schedule& schedule,
+                                      TrialDetail detail = TrialDetail::verdict);
 [[nodiscard]] Bytes task_of_draw(std::uint64_t seed, const Bytes& variation = {});
 // A run with leads. A variation that gives no schedule (it may draw too many steps) is no finding:
 // the seed's own schedule takes its place, here and in a draw.

@@ -14,7 +14,9 @@
 #include "sim/app/commands/hunt.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/inputs/inputs.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/app/outputs/portrait.hpp"
+#include "sim/explore/budget.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/explore/fuzz/reseeds.hpp"
@@ -97,6 +99,20 @@ std::string cause_report(const sim::Shrunk& shrunk, const sim::Signature& signat
   return page.take();
 }
 
+// None: no run has ended.
+std::optional<sim::Trial> first_run(const Schedule& schedule, sim::Workers& workers) {
+  // An external program may fail only in some runs.
+  const int attempts = capabilities_of(schedule).is_predictable ? 1 : sim::kInexactAttempts;
+  std::optional<sim::Trial> out;
+  for (int attempt = 0; attempt < attempts && !(out && out->failed()); ++attempt) {
+    const auto answer =
+        sim::ask(workers, sim::task_of_schedule(schedule, sim::TrialDetail::verdict));
+    if (!answer) break;
+    out = sim::trial_of(schedule.seed, *answer);
+  }
+  return out;
+}
+
 ExitStatus execute(const ShrinkCommand& command) {
   const auto jobs = load_one_for_workers(command.selection);
   if (!jobs) return fail_with(jobs.error());
@@ -113,19 +129,19 @@ ExitStatus execute(const ShrinkCommand& command) {
   const Schedule schedule = job.schedule(job.first_seed);
   const sim::RunOptions run{.expectations = command.selection.expectations,
                             .dispatch = guarded_dispatch()};
-  sim::Workers workers({.count = command.jobs}, sim::trial_work(run, portrait_of));
-  auto answer = sim::ask(workers, sim::task_of_schedule(schedule));
-  // An external program may fail only in some runs.
-  for (int attempt = 1; attempt < sim::kInexactAttempts && answer; ++attempt) {
-    const sim::Trial trial = sim::trial_of(schedule.seed, *answer);
-    if (trial.failed() || capabilities_of(schedule).is_predictable) break;
-    answer = sim::ask(workers, sim::task_of_schedule(schedule));
+  sim::Workers workers({.count = jobs_that_fit(command.jobs, run_memory_bytes(schedule))}, sim::trial_work(run, portrait_of));
+  const sim::TimeLimit limit = sim::limit_of(command.time_max);
+  const auto is_late = [&limit] { return limit.is_over_for_reports(); };
+  workers.give_up_when(is_late);
+  const std::optional<sim::Trial> first = first_run(schedule, workers);
+  if (!first && !workers.failed()) {
+    return fail_with(
+        error_text("--max-time ended before the first run of the scenario did", "raise --max-time"));
   }
-  if (!answer) {
+  if (!first) {
     return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
   }
-  const auto signature =
-      signature_to_keep(sim::trial_of(schedule.seed, *answer), job, command.selection.expectations);
+  const auto signature = signature_to_keep(*first, job, command.selection.expectations);
   if (!signature) return fail_with(signature.error());
   std::optional<sim::Workers> sound;
   if (const sim::Work work = sound_work(run)) sound.emplace(sim::WorkerOptions{.count = 1}, work);
@@ -141,7 +157,9 @@ ExitStatus execute(const ShrinkCommand& command) {
                        },
                    .sound = sound ? &*sound : nullptr,
                    .features = job.scenario.features(),
-                   .time_max = command.time_max});
+                   .time_max = limit.left(),
+                   .first_run = &*first});
+  workers.give_up_when(is_late);
   progress.clear();
   if (!shrunk) {
     return fail_with(error_text(job.file + " did not fail in the same way when it was run again",
@@ -152,7 +170,7 @@ ExitStatus execute(const ShrinkCommand& command) {
   const std::string yaml =
       file_of(*shrunk, *signature, portrait, command, job) +
       sim::reseeded_line(workers, shrunk->schedule, *signature, shrunk->trial.events,
-                         {command.reseeds, is_interrupted});
+                         {command.reseeds, [&] { return is_interrupted() || is_late(); }});
   const auto problem = command.save.empty()
                            ? std::nullopt
                            : os::write_atomically(command.save, escape_controls(yaml));

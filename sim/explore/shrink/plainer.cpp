@@ -60,9 +60,10 @@ class Plainer {
  public:
   explicit Plainer(const Schedule& schedule) : schedule_(schedule) {}
 
-  std::vector<Schedule> take() {
+  std::vector<Simplification> take() {
     structures();
-    std::ranges::move(with_fewer_clients(schedule_), std::back_inserter(out_));
+    for (Schedule& each : with_fewer_clients(schedule_))
+      out_.push_back({{.name = "clients"}, std::move(each)});
     order();
     gaps();
     for (std::size_t i = 0; i < schedule_.timeline.size(); ++i) {
@@ -75,11 +76,17 @@ class Plainer {
   }
 
  private:
+  // These name the aspect of the offers that follow.
+  void about(std::string name) { aspect_ = {.name = std::move(name)}; }
+  void about(std::size_t step, std::string name) {
+    aspect_ = {schedule_.timeline[step].label, std::move(name)};
+  }
+
   template <class Change>
   void offer(const Change& change) {
     Schedule candidate = schedule_;
     change(candidate);
-    out_.push_back(std::move(candidate));
+    out_.push_back({aspect_, std::move(candidate)});
   }
   template <class Change>
   void offer_step(std::size_t step, const Change& change) {
@@ -91,31 +98,34 @@ class Plainer {
   void offer_member(std::size_t step, T Action::*member, const Value& value) {
     offer_step(step, [&](Step& changed) { std::get<Action>(changed.action).*member = value; });
   }
-  // Offers the default for each member that has another value.
-  template <class Action, class... T>
-  void offer_defaults(std::size_t step, T Action::*... members) {
+  // Offers the default for a member that has another value.
+  template <class Action, class T>
+  void offer_default(std::size_t step, const char* name, T Action::*member) {
     const Action defaults{};
-    const Action& action = std::get<Action>(schedule_.timeline[step].action);
-    ((action.*members != defaults.*members ? offer_member(step, members, defaults.*members)
-                                           : void()),
-     ...);
+    about(step, name);
+    if (std::get<Action>(schedule_.timeline[step].action).*member != defaults.*member)
+      offer_member(step, member, defaults.*member);
   }
 
   // What has no list of its own.
   void structures() {
     const Schedule defaults = profile_defaults(schedule_.profile);
+    about("topology");
     if (schedule_.topology != defaults.topology) {
       offer([&](Schedule& candidate) { candidate.topology = {}; });
     }
+    about("latency");
     if (schedule_.network.latency != defaults.network.latency) {
       offer([&](Schedule& candidate) { candidate.network.latency = defaults.network.latency; });
     }
     for (std::size_t i = 0; i < schedule_.network.latency_by_purpose.size(); ++i) {
       if (!schedule_.network.latency_by_purpose[i]) continue;
+      about("latency " + std::to_string(i));
       offer([i](Schedule& candidate) { candidate.network.latency_by_purpose[i].reset(); });
     }
     for (std::size_t i = 0; i < schedule_.topology.sites.size(); ++i) {
       const std::string& name = schedule_.topology.sites[i].name;
+      about("site " + name);
       offer([&](Schedule& candidate) {
         auto& topology = candidate.topology;
         topology.sites.erase(topology.sites.begin() + static_cast<std::ptrdiff_t>(i));
@@ -126,6 +136,7 @@ class Plainer {
         }
       });
     }
+    about("core");
     if (!schedule_.limits.core.empty()) {
       offer([](Schedule& candidate) { candidate.limits.core.clear(); });
     }
@@ -142,6 +153,7 @@ class Plainer {
       is_sorted = is_sorted && begin == blocks.rbegin()->first;
     }
     if (is_sorted) return;
+    about("order");
     offer([&](Schedule& candidate) {
       candidate.timeline.clear();
       for (const auto& [time, steps] : blocks) {
@@ -153,12 +165,15 @@ class Plainer {
   // Time in which no step begins, with all that comes after it: in whole milliseconds, so that no
   // time takes more digits for it.
   void gaps() {
-    std::set<MonotonicTime> times;
-    for (const Step& step : schedule_.timeline) {
-      if (const auto* at = std::get_if<trigger::At>(&step.trigger)) times.insert(at->time);
+    std::map<MonotonicTime, std::size_t> times;  // with the first step that begins then
+    for (std::size_t i = 0; i < schedule_.timeline.size(); ++i) {
+      const auto* const at = std::get_if<trigger::At>(&schedule_.timeline[i].trigger);
+      if (at != nullptr) times.try_emplace(at->time, i);
     }
     MonotonicTime before{};
-    for (const MonotonicTime time : times) {
+    for (const auto& first : times) {
+      const MonotonicTime time = first.first;
+      about(first.second, "gap");
       const Duration gap = time - before;
       before = time;
       for (const Duration less : shorter(gap)) {
@@ -177,10 +192,14 @@ class Plainer {
   void trigger(std::size_t i) {
     const Trigger& trigger = schedule_.timeline[i].trigger;
     if (std::holds_alternative<trigger::Next>(trigger)) return;
+    about(i, "trigger");
     offer_step(i, [](Step& step) { step.trigger = trigger::Next{}; });
     if (const auto* at = std::get_if<trigger::At>(&trigger)) {
-      for (const Duration time : shorter_or_rounder(at->time.time_since_epoch())) {
-        offer_step(i, [time](Step& step) { step.trigger = trigger::At{MonotonicTime(time)}; });
+      for (const auto& [name, times] : {std::pair("earlier", shorter(at->time.time_since_epoch())),
+                                        {"rounder", rounder(at->time.time_since_epoch())}}) {
+        about(i, name);
+        for (const Duration time : times)
+          offer_step(i, [time](Step& step) { step.trigger = trigger::At{MonotonicTime(time)}; });
       }
     } else if (const auto* after = std::get_if<trigger::After>(&trigger)) {
       for (const Duration delay : shorter_or_rounder(after->delay)) {
@@ -196,14 +215,21 @@ class Plainer {
 
   void operate(std::size_t i) {
     using action::Operate;
-    offer_defaults(i, &Operate::background, &Operate::clients, &Operate::client, &Operate::every,
-                   &Operate::level, &Operate::value_bytes);
-    if (!std::get<Operate>(schedule_.timeline[i].action).direct) offer_defaults(i, &Operate::via);
-    offer_defaults(i, &Operate::expect);
+    offer_default(i, "background", &Operate::background);
+    offer_default(i, "clients", &Operate::clients);
+    offer_default(i, "client", &Operate::client);
+    offer_default(i, "every", &Operate::every);
+    offer_default(i, "level", &Operate::level);
+    offer_default(i, "value bytes", &Operate::value_bytes);
+    if (!std::get<Operate>(schedule_.timeline[i].action).direct)
+      offer_default(i, "via", &Operate::via);
+    offer_default(i, "expect", &Operate::expect);
   }
 
   void workload(std::size_t i) {
-    if (auto plain = with_plain_operations(schedule_, i)) out_.push_back(*std::move(plain));
+    about(i, "plain");
+    if (auto plain = with_plain_operations(schedule_, i))
+      out_.push_back({aspect_, *std::move(plain)});
     using action::Workload;
     const auto& workload = std::get<Workload>(schedule_.timeline[i].action);
     // What comes after the last that is kept takes time, and nothing else.
@@ -211,14 +237,19 @@ class Plainer {
     for (const auto& each : workload.keep.value_or(std::vector<action::Workload::Range>{})) {
       needed = std::max(needed, (each.last - 1) * workload.clients + each.client.value);
     }
+    about(i, "length");
     if (needed != 0 && workload.operations && needed < *workload.operations) {
       offer_member(i, &Workload::operations, needed);
     }
     for (const Duration lasts : shorter(workload.lasts.value_or(0ns))) {
       if (lasts != 0ns) offer_member(i, &Workload::lasts, lasts);
     }
-    offer_defaults(i, &Workload::background, &Workload::value_size, &Workload::popularity,
-                   &Workload::read_level, &Workload::write_level, &Workload::via);
+    offer_default(i, "background", &Workload::background);
+    offer_default(i, "value size", &Workload::value_size);
+    offer_default(i, "popularity", &Workload::popularity);
+    offer_default(i, "read level", &Workload::read_level);
+    offer_default(i, "write level", &Workload::write_level);
+    offer_default(i, "via", &Workload::via);
   }
 
   void inject(std::size_t i) {
@@ -227,14 +258,18 @@ class Plainer {
     const auto offer_param = [&](const std::string& name, const ParamValue& value) {
       offer_step(i, [&](Step& step) { std::get<Inject>(step.action).params.set(name, value); });
     };
-    offer_defaults(i, &Inject::may_miss, &Inject::if_tolerated, &Inject::lasts);
+    offer_default(i, "may miss", &Inject::may_miss);
+    offer_default(i, "if tolerated", &Inject::if_tolerated);
+    offer_default(i, "lasts", &Inject::lasts);
     for (const Duration lasts : shorter_or_rounder(inject.lasts.value_or(0ns))) {
       if (lasts != 0ns) offer_member(i, &Inject::lasts, lasts);
     }
+    about(i, "fault");
     replace(i, inject);
     const FaultSpec* const spec = Faults::find(inject.fault);
     const Params defaults = spec == nullptr ? Params{} : default_params(spec->params);
     for (const auto& [name, value] : inject.params.all()) {
+      about(i, "parameter " + name);
       const auto* const share = std::get_if<Share>(&value);
       if (share != nullptr && *share != kAll) offer_param(name, kAll);
       const auto* duration = std::get_if<Duration>(&value);
@@ -283,12 +318,13 @@ class Plainer {
   }
 
   const Schedule& schedule_;
-  std::vector<Schedule> out_;
+  Simplification::Aspect aspect_;
+  std::vector<Simplification> out_;
 };
 
 }  // namespace
 
-std::vector<Schedule> plainer(const Schedule& schedule) {
+std::vector<Simplification> plainer(const Schedule& schedule) {
   return Plainer(schedule).take();
 }
 

@@ -46,7 +46,18 @@ struct Removal {
 
 // Schedules that are one step plainer than this one, plainest first: shorter times, fewer clients,
 // defaults for what has one.
-[[nodiscard]] std::vector<Schedule> plainer(const Schedule& schedule);
+struct Simplification {
+  // Those that change the same thing have the same aspect and are adjacent. It stays the same when
+  // other parts of the schedule change.
+  struct Aspect {
+    std::string label{};  // of the step, if it concerns one
+    std::string name{};
+    friend auto operator<=>(const Aspect&, const Aspect&) = default;
+  };
+  Aspect aspect;
+  Schedule schedule;
+};
+[[nodiscard]] std::vector<Simplification> plainer(const Schedule& schedule);
 
 // The same with the fault of that step in force for longer, the narrowest first.
 [[nodiscard]] std::vector<Schedule> with_margins(const Schedule& schedule, std::size_t step);

@@ -10,14 +10,17 @@
 //    It rests on no less, so that a sound program passes: what mechanisms promised they promise
 //    still; where the invariant is judged after the last fault, no more faults go on to the end,
 //    and nothing takes longer than it did; no other setting makes it fail without any fault.
+//    If the time runs out first, a result whose runs are exact may have shown it only once.
 //    An UNKNOWN run is shrunk in the same way, and no limit that it has reached is lowered.
 // 2. 1-minimal, unless the bound on runs was reached: without any one element of it (removals()),
-//    the failure is gone, or rests on less, or the schedule can not be run.
+//    the failure is gone, or rests on less, or the schedule can not be run. With real
+//    programs, that holds for steps. Their other elements were necessary when they were tried.
 // 3. The result does not depend on how many workers there are, unless the time runs out.
 // 4. What it gives can be written as a scenario file and reads back as itself.
 // 5. Faults get margins if that makes the result fail under more seeds, except with real programs.
 // 6. The cause of a violation keeps its defining_kinds, from the first schedule that is short
 //    enough to analyze. This takes precedence over 2. It is not checked for real programs.
+// 7. If runs are exact, no schedule is run again except to confirm a result (candidate_runs.hpp).
 #pragma once
 
 #include <cstdint>
@@ -40,27 +43,30 @@ inline constexpr int kInexactAttempts = 3;
 
 struct ShrinkOptions {
   std::uint64_t runs_max = 5'000;
-  // Asked between runs; true: what has been reached is taken.
+  // Asked several times a second. If it is true, shrinking ends as at `time_max`.
   std::function<bool()> stop = {};
   // Told of each success.
   std::function<void(const Schedule& smaller, std::uint64_t runs)> progress = {};
-  // Called after each run of a candidate, and every second during one.
+  // Called after each run of a candidate, and several times a second during one.
   std::function<void(const Schedule& smallest, std::uint64_t runs)> on_wait = {};
   // Of the program without the bug that is planted in it: what passes there goes on to pass. May be
   // null; not owned.
   Workers* sound = nullptr;
   // The settings that this has drawn also go back to their defaults. May be null; not owned.
   const FeatureSpace* features = nullptr;
-  // Real time. Without it, an external system gets this part of its default_budget.
+  // Real time. A candidate that is running then is abandoned, and the runs that confirm the result
+  // get two more seconds. Without it, an external system gets this part of its default_budget.
   std::optional<Duration> time_max{};
   std::size_t budget_shares = 1;
+  // Of a run of the schedule that the caller has made. May be null; not owned.
+  const Trial* first_run = nullptr;
 };
 
 struct Shrunk {
   Schedule schedule;
   Trial trial;  // of the schedule
   ScheduleSize from;
-  std::uint64_t runs = 0;  // of candidates, up to the last that was taken
+  std::uint64_t runs = 0;  // of candidates; the same for any number of workers
   bool minimal = false;    // nothing more can be left out; false: a bound was reached
   bool unstable = false;   // what is smaller did not show it twice
   bool inexact = false;    // runs do not repeat exactly, so it was shrunk by signature
@@ -70,7 +76,8 @@ struct Shrunk {
 [[nodiscard]] std::string to_text(const Shrunk& shrunk);
 
 // The workers take schedules (trial_work) and have nothing open. The result is no larger than the
-// schedule. None: the schedule does not show the signature, or not every time.
+// schedule. None: the schedule does not show the signature, or not every time, or the time ran out
+// in its first run. This leaves the workers without a Workers::give_up_when.
 [[nodiscard]] std::optional<Shrunk> shrink(const Schedule& schedule, const Signature& signature,
                                            const Vocabulary& vocabulary, Workers& workers,
                                            const ShrinkOptions& options = {});
