@@ -125,7 +125,9 @@ Texts of_reseeding(const Explanation& all) {
 Texts of_counterfactual(const Explanation& all) {
   if (!all.twin) {
     if (all.interrupted || all.chain.links.empty() || all.causes.empty()) return {};
-    if (all.weathers != 0 && all.curve.empty()) return {};  // a note says that the time ran out
+    // In these cases, a note says that the time ran out.
+    if ((all.weathers != 0 && all.curve.empty()) || all.last_chance || !all.causes.front().empty())
+      return {};
     return {std::string("There is no counterfactual run: the failure needs no fault, and ") +
             (all.weathers == 0 ? "--reseeds is 0." : "no reseeded run avoided it.")};
   }

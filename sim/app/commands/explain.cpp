@@ -16,6 +16,7 @@
 #include "sim/app/commands/list.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/help/topics.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/scenario/parse/tree.hpp"
@@ -59,6 +60,9 @@ ExitStatus complain(const sim::NotExplained& error, const std::string& arguments
           error_text("two runs of this scenario differ, so changing it would prove nothing",
                      "rejoin run " + arguments + " --verify"),
           ExitStatus::replays_differ);
+    case sim::NotExplained::Why::no_time:
+      return fail_with(error_text("--max-time ended before the first run of the scenario did",
+                                  "raise --max-time"));
     case sim::NotExplained::Why::no_process:
       break;
   }
@@ -112,7 +116,7 @@ ExitStatus execute(const ExplainCommand& command) {
        .preferred = sim::found_of(job.scenario).broke,
        .without = command.without,
        .weathers = command.reseeds,
-       .jobs = command.jobs,
+       .jobs = jobs_that_fit(command.jobs, run_memory_bytes(schedule)),
        .run = {.expectations = expectations,
                .dispatch = guarded_dispatch(),
                .measurements = &job.scenario.measurements().all},

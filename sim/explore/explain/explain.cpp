@@ -66,6 +66,8 @@ class Inquiry {
     if (options_.on_cause && is_slow())
       options_.on_cause(failure, is_builtin ? lab_.chain({}).summary : subject.cause);
     find_moments_of(subject);
+    lab_.announce("removing faults");
+    if (!is_builtin && failure.event != 0 && options_.without.empty()) leave_out_the_end(failure);
     const auto& symptoms = lab_.original().symptoms;
     if (symptoms.contains(failure.name)) symptom_ = symptoms.at(failure.name);
     find_causes();
@@ -81,7 +83,7 @@ class Inquiry {
           "No events are shown, because the process that recorded the run died.");
     }
     if (const Labels without = twin_lacks(); !without.empty()) make_twin({.without = without});
-    if (options_.weathers == 0) return;
+    if (options_.weathers == 0 || lab_.stopped()) return;
     constexpr std::uint64_t kPoints = 20;
     if (!has_time_for(kPoints * options_.weathers)) {
       out_.notes.emplace_back(
@@ -98,6 +100,8 @@ class Inquiry {
   }
 
  private:
+  [[nodiscard]] bool is_interrupted() const { return lab_.stopped() && !lab_.is_out_of_time(); }
+
   // By the work ahead and not by the clock, so that the output is the same on every machine.
   [[nodiscard]] bool is_slow() const {
     constexpr std::uint64_t kEventsMax = 50'000'000;
@@ -110,7 +114,7 @@ class Inquiry {
   // Whether so many more runs fit into that part of the budget, at the pace of those so far. The
   // probes and the other runs each get kBudgetRunsMin.
   [[nodiscard]] bool has_time_for(std::uint64_t runs, std::int64_t parts = 1) const {
-    const Duration spent = std::chrono::steady_clock::now() - began_;
+    const Duration spent = lab_.spent();
     const Duration needed =
         parts *
         (spent + spent / static_cast<std::int64_t>(std::max<std::uint64_t>(lab_.runs(), 1)) *
@@ -124,13 +128,28 @@ class Inquiry {
   // This comes first, and leaves half of the budget to the search for faults.
   void find_moments_of(const MomentSubject& subject) {
     lab_.announce("reading the copies in reruns");
+    const std::uint64_t before = lab_.runs();
     auto moments = find_moments(
         subject, {.read = std::bind_front(&Lab::probe, &lab_), .has_time_for = [this](auto runs) {
                     return !lab_.stopped() && has_time_for(runs, 2);
                   }});
-    if (!moments || lab_.stopped()) return;
+    if (!moments || is_interrupted() || lab_.runs() == before) return;
+    moments->probes = static_cast<std::uint32_t>(lab_.runs() - before);
+    moments->is_cut_short = moments->is_cut_short || lab_.stopped();
     moments->may_be_forwarded = !capabilities_of(schedule_).reads_own_copy;
     out_.moments = std::move(moments);
+  }
+
+  // Faults that begin after the failure can only break the same check again, and the search for
+  // such sets would take most of the time of an external system.
+  void leave_out_the_end(const Explanation::Failure& failure) {
+    Labels late;
+    for (const Step& step : schedule_.timeline) late.push_back(step.label);
+    late = except(late, fired_by(failure.at, late, lab_.original()));
+    if (except(faults_, late) == faults_ || !has_time_for(1) || !lab_.leave_out(late)) return;
+    left_out_ = late;
+    out_.notes.push_back("The reruns that remove faults also leave out " +
+                         count_text(late.size(), "step") + " after the failure.");
   }
 
   // If the time runs out before the first cause is minimal, the smallest failing set is a note.
@@ -138,10 +157,12 @@ class Inquiry {
     Labels smallest = suspects;
     bool is_late = false;
     const auto fails = [&](const Labels& kept) {
-      is_late = is_late || !has_time_for(1);
-      if (is_late ||
-          lab_.without(with_cures(except(suspects, kept), lab_.original())).result != Result::fails)
-        return false;
+      const Labels removed = with_cures(except(suspects, kept), lab_.original());
+      is_late = is_late || (!lab_.knows(removed) && !has_time_for(1));
+      if (is_late) return false;
+      const Result result = lab_.without(removed).result;
+      is_late = !lab_.knows(removed);
+      if (is_late || result != Result::fails) return false;
       if (kept.size() < smallest.size()) smallest = kept;
       return true;
     };
@@ -151,43 +172,60 @@ class Inquiry {
     const Labels early = symptom_ ? fired_by(*symptom_, suspects, lab_.original()) : suspects;
     const bool is_builtin = capabilities_of(schedule_).is_predictable;
     const FailureCause observed =
-        is_builtin && symptom_ && early.size() > 1 ? lab_.chain({}).cause : FailureCause{};
-    if (early == suspects || fails(early))
-      early_causes_ = causes_behind(observed, early, fails, stops);
+        symptom_ && early.size() > 1 ? lab_.chain({}).cause : FailureCause{};
+    if (early == suspects || fails(early)) {
+      early_causes_ = is_builtin
+                          ? causes_behind(observed, early, fails, stops)
+                          : causes_behind({}, early, fails, stops, named_in(observed, early));
+    }
     std::vector<Labels> causes = early_causes_;
+    const Labels found = is_builtin || causes.empty() ? Labels() : causes.front();
     for (Labels& each :
-         early == suspects ? std::vector<Labels>() : causes_among(suspects, fails, stops)) {
+         early == suspects ? std::vector<Labels>() : causes_among(suspects, fails, stops, found)) {
       if (causes.size() == kCausesMax || std::ranges::count(causes, each) != 0) continue;
       // `rejoin run` makes no reruns of an external system, with which these would have to agree.
       if (!is_builtin && except(each, early).empty()) early_causes_.push_back(each);
       causes.push_back(std::move(each));
     }
-    if (lab_.stopped()) return;
+    if (is_interrupted()) return;
     out_.causes = std::move(causes);
     if (!is_late) return;
-    out_.notes.push_back(
-        "The time ran out (--max-time). " +
-        (out_.causes.empty()
-             ? "These faults suffice for the failure, but it may not need all of them: " +
-                   list_text(smallest) + "."
-             : "Other sets of faults may cause the failure too."));
+    note_lack_of_time(out_.causes.empty() ? suffice(smallest)
+                                          : "Other sets of faults may cause the failure too.");
+  }
+
+  [[nodiscard]] static std::string suffice(const Labels& faults) {
+    if (faults.empty()) return "The failure needs no fault.";
+    return "These faults suffice for the failure, but it may not need all of them: " +
+           list_text(faults) + ".";
+  }
+
+  void note_lack_of_time(const std::string& consequence) {
+    out_.notes.push_back("The time ran out (--max-time). " + consequence);
   }
 
   void find_causes() {
-    lab_.announce("removing faults");
     const Labels suspects = suspects_of(schedule_, lab_.original());
-    find_minimal_sets(suspects);
+    find_minimal_sets(except(suspects, left_out_));
     if (out_.causes.empty()) return;
-    Labels examined = has_time_for(faults_.size()) ? faults_ : out_.causes.front();
+    Labels examined =
+        has_time_for(except(faults_, left_out_).size()) ? faults_ : out_.causes.front();
     if (examined.empty() && !faults_.empty()) examined = {faults_.front()};
+    const auto alone = [this](const std::string& fault) {
+      return with_cures({fault}, lab_.original());
+    };
+    std::vector<Variant> singles;
+    for (const std::string& fault : examined) singles.push_back({.without = alone(fault)});
+    (void)lab_.outcomes(singles);
+    if (is_interrupted()) return out_.causes.clear();
+    std::erase_if(examined, [&](const std::string& fault) { return !lab_.knows(alone(fault)); });
+    if (!except(out_.causes.front(), examined).empty() || (examined.empty() && !faults_.empty())) {
+      note_lack_of_time(suffice(out_.causes.front()));
+      return out_.causes.clear();
+    }
     if (examined.size() < faults_.size())
       out_.notes.emplace_back(
           "There was no time to remove the other faults one by one (--max-time).");
-    std::vector<Variant> singles;
-    for (const std::string& fault : examined)
-      singles.push_back({.without = with_cures({fault}, lab_.original())});
-    const std::vector<Explanation::Outcome> alone = lab_.outcomes(singles);
-    if (lab_.stopped()) return out_.causes.clear();
     if (const Labels cures = except(faults_, suspects); !cures.empty())
       out_.notes.push_back(
           "The reruns keep the steps that repair, back up, or end a fault that they keep: " +
@@ -200,7 +238,7 @@ class Inquiry {
     for (const Step& step : schedule_.timeline) {
       if (!has(examined, step.label)) continue;
       Explanation::Fault fault{
-          .label = step.label, .what = words_of(step), .without = alone[out_.faults.size()]};
+          .label = step.label, .what = words_of(step), .without = lab_.without(alone(step.label))};
       if (const auto fired = fired_.find(step.label); fired != fired_.end()) {
         fault.at = fired->second.at;
         fault.what = fired->second.what;
@@ -226,7 +264,7 @@ class Inquiry {
     if (!options_.without.empty() || causing_.empty()) return options_.without;
     std::vector<Labels> choices;
     for (const std::string& fault : causing_) choices.push_back({fault});
-    choices.insert(choices.end(), {causing_, faults_});
+    choices.insert(choices.end(), {causing_, except(faults_, left_out_)});
     for (const Result wanted : {Result::passes, Result::undecided}) {
       for (const Labels& choice : choices) {
         if (lab_.without(choice).result == wanted) return choice;
@@ -339,8 +377,8 @@ class Inquiry {
   Explanation& out_;
   const Labels faults_;
   const std::map<std::string, Fired>& fired_;
-  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   std::optional<MonotonicTime> symptom_;  // none if the run left no record
+  Labels left_out_;                       // the steps after the failure, if the reruns lack them
   std::vector<Labels> early_causes_;
   Labels causing_;  // the faults of all causes
   std::map<std::uint64_t, Explanation::Point> points_;
@@ -358,6 +396,7 @@ tl::expected<Explanation, NotExplained> explain_failure(const Schedule& schedule
     return tl::unexpected(NotExplained{Why::no_such_fault, unknown.front(), faults});
   }
   explaining::Lab lab(schedule, options);
+  if (lab.is_out_of_time() && lab.runs() == 0) return tl::unexpected(NotExplained{Why::no_time});
   Explanation out{.scenario = schedule.name,
                   .file = schedule.file,
                   .seed = schedule.seed,
@@ -376,7 +415,9 @@ tl::expected<Explanation, NotExplained> explain_failure(const Schedule& schedule
   }
   if (lab.has_no_process()) return tl::unexpected(NotExplained{Why::no_process});
   out.runs = lab.runs();
-  out.interrupted = lab.stopped();
+  out.interrupted = lab.stopped() && !lab.is_out_of_time();
+  if (lab.is_out_of_time())
+    out.notes.emplace_back("--max-time ended during a run, so only the finished parts are shown.");
   return out;
 }
 

@@ -35,11 +35,19 @@ struct ExplainOptions {
   std::function<void(std::string_view doing, std::uint64_t runs)> progress{};
   // Receives the cause as soon as it is known, if the rest of the explanation will take long.
   std::function<void(const Explanation::Failure& failure, const std::string& cause)> on_cause{};
-  std::optional<Duration> time_max{};  // real time; none: default_budget
+  // Real time. Runs are abandoned two seconds after it. Without it, an external system gets its
+  // default_budget, and every run is finished.
+  std::optional<Duration> time_max{};
 };
 
 struct NotExplained {
-  enum class Why : std::uint8_t { no_such_failure, no_such_fault, replays_differ, no_process };
+  enum class Why : std::uint8_t {
+    no_such_failure,
+    no_such_fault,
+    replays_differ,
+    no_process,
+    no_time  // for the first run
+  };
   Why why{};
   std::string name{};                // that was asked for
   std::vector<std::string> known{};  // what there is instead

@@ -1,7 +1,14 @@
 #include "sim/explore/explain/lab.hpp"
 
+#include <memory>
+
+#include "model/check.hpp"
+#include "model/system.hpp"
 #include "model/wire.hpp"
+#include "sim/explore/budget.hpp"
 #include "sim/explore/explain/recording.hpp"
+#include "sim/explore/explain/searches.hpp"
+#include "sim/explore/shrink/reductions.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
 #include "sim/system/reads/copy_probe.hpp"
@@ -9,7 +16,17 @@
 namespace rejoin::sim::explaining {
 
 struct Lab::Task {
-  enum class Kind : std::uint8_t { variant, original, tell, chain, contrast, subject, probe };
+  // Those from `original` on go to the keeper, and those from `repeat` on use its recording.
+  enum class Kind : std::uint8_t {
+    variant,
+    probe,
+    original,
+    tell,
+    repeat,
+    chain,
+    subject,
+    contrast
+  };
   Kind kind{};
   Variant variant{};
   Labels labels{};  // chain: the causes; contrast: the pinned steps
@@ -21,7 +38,9 @@ struct Lab::Task {
   Summary original{};
   Explanation::Failure failure{};
   std::uint64_t survives = 0;
-  REJOIN_FIELDS(kind, variant, labels, events, minimal_sets, key, at, original, failure, survives)
+  Labels left_out{};
+  REJOIN_FIELDS(kind, variant, labels, events, minimal_sets, key, at, original, failure, survives,
+                left_out)
 };
 
 struct Lab::Reply {
@@ -31,66 +50,115 @@ struct Lab::Reply {
   Explanation::Contrast contrast{};
   MomentSubject subject{};
   std::vector<ObservedCopy> copies{};
-  REJOIN_FIELDS(summary, told, chain, contrast, subject, copies)
+  std::uint64_t runs = 1;
+  REJOIN_FIELDS(summary, told, chain, contrast, subject, copies, runs)
 };
 
-Lab::Reply Lab::work(const Schedule& schedule, const ExplainOptions& given, const Task& task) {
-  RunOptions options = given.run;
-  const auto original = [&](MonotonicTime until) {
+// The part of the lab that lives in each worker.
+class Lab::Bench {
+ public:
+  Bench(const Schedule& schedule, const ExplainOptions& options)
+      : schedule_(schedule), given_(options) {}
+
+  Reply work(const Task& task) {
+    using Kind = Task::Kind;
+    if (task.kind < Kind::repeat) kept_.reset();
+    const std::uint64_t runs = task.kind >= Kind::repeat && !kept_ ? 1 : 0;
+    if (runs != 0) kept_ = std::make_shared<Recording>(record(task, task.failure.at));
+    switch (task.kind) {
+      case Kind::variant:
+        return {.summary = run_one(task)};
+      case Kind::probe: {
+        CopyProbe probe{.key = task.key, .at = task.at};
+        (void)run(schedule_,
+                  {.dispatch = given_.run.dispatch, .verdict_only = true, .probe = &probe});
+        return {.copies = std::move(probe.copies)};
+      }
+      case Kind::original:
+        return {.summary = record(task, {}).summary};
+      case Kind::tell: {
+        const Recording run = record(task, kForever);
+        Reply out;
+        for (const std::uint64_t event : task.events)
+          out.told.push_back({run.time_of(event), told_event(run, event)});
+        return out;
+      }
+      case Kind::repeat:
+        return {.summary = kept_->summary, .runs = runs};
+      case Kind::chain:
+        return {.chain = chain_of(*kept_, task.failure, task.labels, task.minimal_sets),
+                .runs = runs};
+      case Kind::subject:
+        return {.subject = explaining::moment_subject(schedule_, kept_->record, task.failure),
+                .runs = runs};
+      case Kind::contrast:
+        break;
+    }
+    return {.contrast = contrast(task), .runs = runs + 1};
+  }
+
+ private:
+  [[nodiscard]] Recording record(const Task& task, MonotonicTime until) const {
     ValueTracer tracer;
-    RunOptions traced = options;
-    if (task.kind == Task::Kind::chain || task.kind == Task::Kind::subject)
-      tracer.attach(schedule, traced);
+    RunOptions options = given_.run;
+    if (task.kind >= Task::Kind::repeat) tracer.attach(schedule_, options);
     Recording run =
-        record_run(schedule_of(schedule, {.events_max = task.survives}, {}, {}), traced, until,
-                   /*with_picture=*/task.kind != Task::Kind::subject);
+        record_run(schedule_of(schedule_, {.events_max = task.survives}, {}, {}), options, until);
     tracer.add_to(run.record);
-    if (given.finish) given.finish(run.record);
+    if (given_.finish) given_.finish(run.record);
     run.summary.failures = summary_of(run.record).failures;
     for (const Explanation::Failure& each : run.summary.failures)
       run.summary.symptoms[each.name] =
-          why::symptom_of(schedule, run.record, each, run.violation(each.name)).at;
+          why::symptom_of(schedule_, run.record, each, run.violation(each.name)).at;
     return run;
-  };
-  switch (task.kind) {
-    case Task::Kind::variant:
-      return {.summary = run_variant(schedule, task.variant, task.original, options, given.finish)};
-    case Task::Kind::original:
-      return {.summary = original({}).summary};
-    case Task::Kind::chain:
-      return {.chain = chain_of(original(task.failure.at), task.failure, task.labels,
-                                task.minimal_sets)};
-    case Task::Kind::tell: {
-      const Recording run = original(kForever);
-      Reply out;
-      for (const std::uint64_t event : task.events)
-        out.told.push_back({run.time_of(event), told_event(run, event)});
-      return out;
-    }
-    case Task::Kind::subject:
-      return {.subject = explaining::moment_subject(schedule, original({}).record, task.failure)};
-    case Task::Kind::probe: {
-      CopyProbe probe{.key = task.key, .at = task.at};
-      (void)run(schedule, {.dispatch = options.dispatch, .verdict_only = true, .probe = &probe});
-      return {.copies = std::move(probe.copies)};
-    }
-    case Task::Kind::contrast:
-      break;
   }
-  const Recording ours = original(task.failure.at);
-  const std::optional<FreshWeather> weather = weather_of(schedule, task.variant);
-  options.weather = weather ? &*weather : nullptr;
-  Recording twin = record_run(schedule_of(schedule, task.variant, task.original, task.labels),
-                              options, task.failure.at);
-  twin.summary.pinned = task.labels;
-  return {.contrast =
-              contrast_of({.original = ours, .twin = twin}, task.failure, task.variant.without)};
+
+  // A reseeded run has to be the original run up to its event.
+  [[nodiscard]] Schedule base_of(const Task& task) const {
+    if (task.left_out.empty() || task.variant.weather != 0) return schedule_;
+    std::vector<bool> is_late;
+    is_late.reserve(schedule_.timeline.size());
+    for (const Step& step : schedule_.timeline) is_late.push_back(has(task.left_out, step.label));
+    return without_steps(schedule_, is_late);
+  }
+
+  [[nodiscard]] Summary run_one(const Task& task) const {
+    RunOptions options = given_.run;
+    const bool is_changed =
+        !task.variant.without.empty() || task.variant.weather != 0 || !task.left_out.empty();
+    if (is_changed && !capabilities_of(schedule_).is_predictable)
+      options.ends_at_violation_of = task.failure.name;
+    return run_variant(base_of(task), task.variant, task.original, options, given_.finish);
+  }
+
+  [[nodiscard]] Explanation::Contrast contrast(const Task& task) const {
+    RunOptions options = given_.run;
+    const std::optional<FreshWeather> weather = weather_of(schedule_, task.variant);
+    options.weather = weather ? &*weather : nullptr;
+    options.has_controls = false;
+    Recording twin =
+        record_run(schedule_of(base_of(task), task.variant, task.original, task.labels), options,
+                   task.failure.at);
+    twin.summary.pinned = task.labels;
+    return contrast_of({.original = *kept_, .twin = twin}, task.failure, task.variant.without);
+  }
+
+  const Schedule& schedule_;
+  const ExplainOptions& given_;
+  std::shared_ptr<const Recording> kept_;  // A Work has to be copyable.
+};
+
+Work Lab::work_on(const Schedule& schedule, const ExplainOptions& options) {
+  return [bench = Bench(schedule, options)](ByteView bytes) mutable {
+    return encode(bench.work(decode<Task>(bytes).value()));
+  };
 }
 
 Lab::Lab(const Schedule& schedule, const ExplainOptions& options)
-    : options_(options), workers_({.count = options.jobs}, [&schedule, &options](ByteView bytes) {
-        return encode(work(schedule, options, decode<Task>(bytes).value()));
-      }) {
+    : options_(options),
+      limit_(limit_of(options.time_max)),
+      workers_({.count = options.jobs}, work_on(schedule, options)),
+      keeper_({}, work_on(schedule, options)) {
   original_ = ask({.kind = Task::Kind::original}).summary;
   if (original_.find("crash") != nullptr) locate_crash(schedule.limits.events);
 }
@@ -103,40 +171,61 @@ void Lab::locate_crash(std::uint64_t events_max) {
     const std::uint64_t middle = lives + (dies - lives) / 2;
     (ask({.variant = {.events_max = middle}}).summary.digest.empty() ? dies : lives) = middle;
   }
-  if (lives == 0) return;
+  if (lives == 0 || stopped_) return;
   survives_ = lives;
   const Summary before = ask({.kind = Task::Kind::original}).summary;
+  if (stopped_) return;
   original_.fired = before.fired;
   original_.end = before.end;
   original_.failures.front().at = before.end;
   original_.failures.front().event = lives + 1;
 }
 
+// When the time is over, the keeper may still answer from its recording for a moment.
+bool Lab::must_stop(bool needs_run) {
+  constexpr Duration kLastAnswer = 4s;
+  if (has_no_process() || Workers::out_of_memory_count() != 0 ||
+      (options_.stop && options_.stop())) {
+    is_out_of_time_ = false;
+    return stopped_ = true;
+  }
+  if (!stopped_ && limit_.is_over_for_reports()) stopped_ = is_out_of_time_ = true;
+  return stopped_ && (needs_run || !is_out_of_time_ || limit_.is_over(kLastAnswer));
+}
+
 void Lab::ask(const std::vector<Task>& tasks, const std::function<void(std::size_t, Reply)>& take) {
+  using Kind = Task::Kind;
+  if (tasks.empty()) return;
+  const Kind kind = tasks.front().kind;
+  Workers& workers = kind >= Kind::original ? keeper_ : workers_;
+  const bool needs_run = !is_recorded_ || (kind != Kind::chain && kind != Kind::subject);
   std::size_t next = 0;
-  while (next < tasks.size() || workers_.open() != 0) {
-    stopped_ = stopped_ || workers_.failed() || Workers::out_of_memory_count() != 0 ||
-               (options_.stop && options_.stop());
-    if (stopped_) return workers_.abandon();
-    for (; next < tasks.size() && workers_.open() < std::size_t{2} * workers_.count(); ++next) {
+  while (next < tasks.size() || workers.open() != 0) {
+    if (must_stop(needs_run)) return workers.abandon();
+    if (kind >= Kind::original) is_recorded_ = false;
+    for (; next < tasks.size() && workers.open() < std::size_t{2} * workers.count(); ++next) {
       Task task = tasks[next];
       task.original = original_;
       task.failure = failure_;
       task.survives = survives_;
-      workers_.submit(next, encode(task));
+      task.left_out = left_out_;
+      workers.submit(next, encode(task));
     }
     if (options_.progress) options_.progress(doing_, runs_);
-    const std::optional<Workers::Answer> answer = workers_.next(kTick);
+    const std::optional<Workers::Answer> answer = workers.next(kTick);
     if (!answer) continue;
-    ++runs_;
     if (answer->death) {
+      ++runs_;
       const Trial trial = trial_of(0, *answer->death);
       const Explanation::Failure failure{.name = trial.signatures.front().what,
                                          .says = trial.broke.front()};
       take(answer->task, {.summary = {.failures = {failure}, .verdict_says = trial.says}});
       continue;
     }
-    take(answer->task, decode<Reply>(answer->reply).value());
+    Reply reply = decode<Reply>(answer->reply).value();
+    runs_ += reply.runs;
+    is_recorded_ = is_recorded_ || kind >= Kind::repeat;
+    take(answer->task, std::move(reply));
   }
 }
 
@@ -147,8 +236,32 @@ Lab::Reply Lab::ask(const Task& task) {
 }
 
 bool Lab::repeats() {
-  const Summary again = ask({}).summary;
+  Summary again;
+  if (!original_.digest.empty()) again = ask({.kind = Task::Kind::repeat}).summary;
+  // The run kills its process, or the recording does.
+  if (again.digest.empty()) again = ask({}).summary;
   return stopped_ || (again.digest == original_.digest && again.find(failure_.name) != nullptr);
+}
+
+std::set<std::string> Lab::key_of(const Labels& steps) const {
+  const Labels early = except(steps, left_out_);
+  return {early.begin(), early.end()};
+}
+
+std::optional<Explanation::Outcome> Lab::recall(const Labels& steps) const {
+  const std::set<std::string> key = key_of(steps);
+  if (key.empty()) return outcome_of(original_, original_, failure_.name);
+  const auto found = known_.find(key);
+  return found == known_.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool Lab::leave_out(const Labels& late_steps) {
+  CHECK_THAT(known_.empty());
+  left_out_ = late_steps;
+  const Summary run = ask({}).summary;
+  const Explanation::Failure* const again = run.find(failure_.name);
+  if (again == nullptr || again->at != failure_.at) left_out_.clear();
+  return !left_out_.empty();
 }
 
 std::vector<Explanation::Outcome> Lab::outcomes(const std::vector<Variant>& variants) {
@@ -156,8 +269,8 @@ std::vector<Explanation::Outcome> Lab::outcomes(const std::vector<Variant>& vari
   std::vector<Task> tasks;
   std::vector<std::size_t> places;
   for (std::size_t i = 0; i < variants.size(); ++i) {
-    if (variants[i].weather == 0 && known_.contains(variants[i].without)) {
-      out[i] = known_.at(variants[i].without);
+    if (const auto known = variants[i].weather == 0 ? recall(variants[i].without) : std::nullopt) {
+      out[i] = *known;
     } else {
       tasks.push_back({.variant = variants[i]});
       places.push_back(i);
@@ -166,7 +279,7 @@ std::vector<Explanation::Outcome> Lab::outcomes(const std::vector<Variant>& vari
   ask(tasks, [&](std::size_t task, const Reply& reply) {
     const std::size_t i = places[task];
     out[i] = outcome_of(reply.summary, original_, failure_.name);
-    if (variants[i].weather == 0) known_[variants[i].without] = out[i];
+    if (variants[i].weather == 0) known_[key_of(variants[i].without)] = out[i];
   });
   return out;
 }

@@ -1,6 +1,7 @@
 #include "sim/explore/explain/searches.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -30,7 +31,7 @@ Labels except(Labels all, const Labels& some) {
 // Reiter's hitting-set tree (1987): a further cause lacks one fault of each that is known.
 std::vector<Labels> causes_among(const Labels& faults,
                                  const std::function<bool(const Labels&)>& fails,
-                                 const std::function<bool()>& stops) {
+                                 const std::function<bool()>& stops, const Labels& likely) {
   constexpr std::size_t kBranchesMax = 200;
   std::vector<Labels> causes;
   std::vector<Labels> branches{faults};
@@ -41,7 +42,8 @@ std::vector<Labels> causes_among(const Labels& faults,
         causes, [&kept](const Labels& each) { return except(each, kept).empty(); });
     if (cause == causes.end()) {
       if (i != 0 && !fails(kept)) continue;
-      Labels found = minimal(kept, fails);
+      const bool is_guessed = i == 0 && !likely.empty() && likely != kept && fails(likely);
+      Labels found = minimal(is_guessed ? likely : kept, fails);
       if (stops && stops()) break;
       cause = causes.insert(causes.end(), std::move(found));
     }
@@ -50,19 +52,24 @@ std::vector<Labels> causes_among(const Labels& faults,
   return causes;
 }
 
+Labels named_in(const FailureCause& cause, Labels faults) {
+  std::erase_if(faults, [&cause](const std::string& step) {
+    return std::ranges::none_of(cause.links,
+                                [&step](const CauseLink& link) { return has(link.steps, step); });
+  });
+  return faults;
+}
+
 std::vector<Labels> causes_behind(const FailureCause& observed, const Labels& faults,
                                   const std::function<bool(const Labels&)>& fails,
-                                  const std::function<bool()>& stops) {
-  Labels ranked = faults;
-  std::ranges::stable_partition(ranked, [&observed](const std::string& step) {
-    return std::ranges::any_of(observed.links,
-                               [&step](const CauseLink& link) { return has(link.steps, step); });
-  });
+                                  const std::function<bool()>& stops, const Labels& likely) {
+  Labels ranked = named_in(observed, faults);
+  std::ranges::copy(except(faults, ranked), std::back_inserter(ranked));
   const auto in_order = [&faults](const Labels& some) {
     return except(faults, except(faults, some));
   };
   std::vector<Labels> out = causes_among(
-      ranked, [&](const Labels& kept) { return fails(in_order(kept)); }, stops);
+      ranked, [&](const Labels& kept) { return fails(in_order(kept)); }, stops, likely);
   for (Labels& each : out) each = in_order(each);
   // The set that was complete first comes first.
   std::ranges::stable_sort(out, {}, [&faults](const Labels& each) {

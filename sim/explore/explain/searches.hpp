@@ -19,16 +19,21 @@ inline constexpr std::size_t kCausesMax = 4;
 
 // Up to kCausesMax sets of faults that fail and are 1-minimal (Zeller and Hildebrandt 2002).
 // `fails` is given the faults that stay, and is true of `faults`. Once `stops`, its answers no
-// longer count.
+// longer count. If the `likely` faults fail by themselves, the first cause is among them.
 [[nodiscard]] std::vector<Labels> causes_among(const Labels& faults,
                                                const std::function<bool(const Labels&)>& fails,
-                                               const std::function<bool()>& stops = {});
+                                               const std::function<bool()>& stops = {},
+                                               const Labels& likely = {});
+
+// Returns those of the faults that a link of the cause names.
+[[nodiscard]] Labels named_in(const FailureCause& cause, Labels faults);
 
 // Like causes_among, but it first tries to do without the faults that `observed` does not name.
 // Those may break the same check in another way.
 [[nodiscard]] std::vector<Labels> causes_behind(const FailureCause& observed, const Labels& faults,
                                                 const std::function<bool(const Labels&)>& fails,
-                                                const std::function<bool()>& stops);
+                                                const std::function<bool()>& stops,
+                                                const Labels& likely = {});
 
 // By the last event that is kept: how many weathers pass.
 using Passes = std::map<std::uint64_t, std::uint32_t>;

@@ -176,8 +176,12 @@ Summary run_variant(const Schedule& schedule, const Variant& variant, const Summ
       std::ranges::any_of(original.failures, is_expectation, &Explanation::Failure::name);
   options.verdict_only = !options.expectations;
   if (options.verdict_only) options.measurements = nullptr;
+  options.has_controls = false;
+  // An expectation concerns the whole run, and an expected violation may excuse an earlier one.
+  if (options.expectations || !schedule.expect.violates.empty())
+    options.ends_at_violation_of.clear();
   Labels pinned;
-  while (true) {  // Each round pins another step, and a pinned step does not wait.
+  while (true) {  // Each round but one pins another step, and a pinned step does not wait.
     const Schedule changed = schedule_of(schedule, variant, original, pinned);
     RunRecord record = run(changed, options);
     if (finish && options.expectations) finish(record);
@@ -185,6 +189,15 @@ Summary run_variant(const Schedule& schedule, const Variant& variant, const Summ
     out.pinned = pinned;
     const Labels more = waiting_in_vain(changed, out, original);
     if (variant.without.empty() || more.empty()) return out;
+    if (out.find(options.ends_at_violation_of) != nullptr) {
+      const auto is_due = [&](const std::string& step) {
+        return original.fired.at(step).at <= out.end;
+      };
+      if (std::ranges::none_of(more, is_due)) return out;
+      // Only the rest of the run shows whether that step waits in vain.
+      options.ends_at_violation_of.clear();
+      continue;
+    }
     pinned.insert(pinned.end(), more.begin(), more.end());
   }
 }

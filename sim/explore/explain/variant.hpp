@@ -72,7 +72,8 @@ struct Summary {
 [[nodiscard]] Labels with_cures(Labels removed, const Summary& original);
 
 using Finisher = std::function<void(RunRecord&)>;
-// Runs it in this process, and again for as long as more steps must be pinned.
+// Runs it in this process, and again for as long as more steps must be pinned. With
+// `options.ends_at_violation_of`, a summary that has that failure may lack others.
 [[nodiscard]] Summary run_variant(const Schedule& schedule, const Variant& variant,
                                   const Summary& original, RunOptions options,
                                   const Finisher& finish = {});

@@ -128,6 +128,20 @@ class Moments(Followed):
         said = " ".join(self.call(0, "explain", path, "--max-time", "1ms").split())
         self.assertRegex(said, r"read in \d reruns, until the time ran out .* known to within [\d.]+s")
 
+    def test_faults_after_the_failure_are_left_out_of_the_reruns(self):
+        read = "read: { keys: key-2, via: node-3, direct: true }"
+        text = scenario("skips=key-2", *MISSED, f"at: 8s, {read}", "label: later, at: 9s, crash: node-3, for: 2s",
+                        "at: 10s, write: { keys: key-2, via: node-1 }", f"at: 13s, {read}")
+        text = text.replace("acknowledged-writes-survive, replicas-converge", "no-stale-read")
+        said = " ".join(self.call(0, "explain", self.file(text), "--reseeds", "0").split())
+        self.assertIn("The fault in step down causes the failure by itself", said)
+        self.assertIn("leave out 3 steps after the failure", said)
+
+    def test_a_first_run_that_is_cut_short_has_no_verdict(self):
+        path = self.file(scenario("", LOAD, "workload: { keys: key-1, operations: 1000000, mix: { write: 1 } }"))
+        for command in "shrink", "explain":
+            self.assertIn("--max-time ended before the first run", self.call(2, command, path, "--max-time", "1ms"))
+
 
 class Repairs(Followed):
     BULK = "workload: {{ keys: key-1..key-{}, operations: {}, mix: {{ write: 1 }}, value-size: 2000B, via: node-1 }}"

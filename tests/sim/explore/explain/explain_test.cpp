@@ -330,6 +330,33 @@ TEST_CASE("a run that kills its process is explained up to its last event") {
   CHECK((it->failure->at > MonotonicTime(5s) && it->failure->at < MonotonicTime(5200ms)));
 }
 
+TEST_CASE("a good guess of the cause saves runs, and a bad one does not change the result") {
+  const Labels faults = {"a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l"};
+  const auto runs_with = [&faults](const Labels& likely) {
+    int runs = 0;
+    const auto fails = [&runs](const Labels& kept) {
+      ++runs;
+      return has(kept, "c") && has(kept, "j");
+    };
+    CHECK(causes_among(faults, fails, {}, likely) == Causes{{"c", "j"}});
+    return runs;
+  };
+  CHECK(2 * runs_with({"c", "j"}) < runs_with({}));
+  CHECK(runs_with({"a", "c"}) == runs_with({}) + 1);
+}
+
+TEST_CASE("a run that ends at a violation has the same first violation as the whole run") {
+  const Schedule schedule = load("seed/t0-t5.yaml");
+  const RunRecord whole = run(schedule, {.expectations = false});
+  const Violation& first = whole.violations.at(0);
+  const RunRecord part =
+      run(schedule, {.expectations = false, .ends_at_violation_of = first.invariant});
+  CHECK(part.verdict == Verdict::fail);
+  CHECK(part.violations.at(0).says == first.says);
+  CHECK(part.violations.at(0).event == first.event);
+  CHECK(part.events < whole.events);
+}
+
 TEST_CASE("an interrupt keeps the finished parts and nothing of the others" *
           doctest::test_suite("extended")) {
   std::uint64_t runs = 0;
