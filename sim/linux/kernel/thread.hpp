@@ -17,6 +17,7 @@
 #include "sim/linux/kernel/scheduler.hpp"
 #include "sim/linux/kernel/signal_state.hpp"
 #include "sim/linux/tracer/guest.hpp"
+#include "sim/os/descriptor.hpp"
 
 namespace rejoin::sim::real {
 
@@ -120,6 +121,7 @@ struct GuestThread {
   SignalSet assigned_signals = 0;  // of its process, which it was chosen to take
   int changed_signal = 0;          // by a sigaction call that the host has yet to run
   SignalAction changed_action{};
+  mutable os::Descriptor host_stat{};               // see host_blocked_standard_signals
   [[nodiscard]] SignalSet pending_signals() const;  // including those of its process
 
   ThreadSettings settings{};

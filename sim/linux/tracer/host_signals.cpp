@@ -1,13 +1,17 @@
 #include "sim/linux/tracer/host_signals.hpp"
 
+#include <fcntl.h>
 #include <sys/ptrace.h>
 #include <sys/ucontext.h>
 #include <sys/user.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstddef>
 #include <cstdlib>
+#include <cstring>
 #include <string>
 
 #include "sim/os/file.hpp"
@@ -39,6 +43,21 @@ std::uint64_t host_blocked_signals(::pid_t thread) {
 
 std::uint64_t host_caught_signals(::pid_t thread) {
   return status_mask(thread, "\nSigCgt:");
+}
+
+std::uint64_t host_blocked_standard_signals(::pid_t thread, os::Descriptor& stat) {
+  constexpr int kSpacesBefore = 30;  // between the name and `blocked` (proc(5))
+  std::array<char, 1024> text{};
+  const auto reads = [&] { return ::pread(stat.get(), text.data(), text.size() - 1, 0) > 0; };
+  // execve(2) gives a thread the id of its process, which ends the file of its old one.
+  if (!reads()) {
+    const std::string id = std::to_string(thread);
+    stat = os::Descriptor::open("/proc/" + id + "/task/" + id + "/stat", O_RDONLY);
+    if (!reads()) return 0;
+  }
+  const char* at = std::strrchr(text.data(), ')');
+  for (int n = 0; n < kSpacesBefore && at != nullptr; ++n) at = std::strchr(at + 1, ' ');
+  return at == nullptr ? 0 : std::strtoull(at, nullptr, 10);
 }
 
 ::siginfo_t host_signal_info(::pid_t thread) {

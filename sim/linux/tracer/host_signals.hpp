@@ -7,12 +7,16 @@
 #include <cstdint>
 
 #include "sim/linux/tracer/guest.hpp"
+#include "sim/os/descriptor.hpp"
 
 namespace rejoin::sim::real {
 
 // Bit n-1 stands for signal n.
 [[nodiscard]] std::uint64_t host_blocked_signals(::pid_t thread);
 [[nodiscard]] std::uint64_t host_caught_signals(::pid_t thread);
+// The first 31 blocked signals, for a fraction of the cost. `stat` is the caller's to keep for the
+// next time, and closed at first.
+[[nodiscard]] std::uint64_t host_blocked_standard_signals(::pid_t thread, os::Descriptor& stat);
 
 // Both need a thread in a signal-delivery stop.
 [[nodiscard]] ::siginfo_t host_signal_info(::pid_t thread);

@@ -80,6 +80,13 @@ def test_status_shows_the_signal_sets():
     same(sets, [0x200, 0x200, 0x200, 0x800])
 
 
+def test_stat_follows_the_signal_mask():
+    for signals, mask in (([signal.SIGUSR1], 0x200), ([], 0), ([signal.SIGHUP, signal.SIGRTMIN], 1)):
+        signal.pthread_sigmask(signal.SIG_SETMASK, signals)
+        with open("/proc/self/stat") as file:
+            same(int(file.read().rpartition(")")[2].split()[29]), mask)
+
+
 def test_the_command_line_and_links_of_a_child():
     child = subprocess.Popen(["/bin/cat", "-"], env={"A": "b"}, cwd="/usr", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     os.write(child.stdin.fileno(), b"x")

@@ -13,6 +13,7 @@
 #include "sim/linux/filesystem/proc/special_tree.hpp"
 #include "sim/linux/kernel/linux.hpp"
 #include "sim/linux/network/proc_net.hpp"
+#include "sim/linux/tracer/host_signals.hpp"
 
 namespace rejoin::sim::real::special {
 
@@ -51,13 +52,17 @@ struct SignalSets {
   std::uint64_t of_thread = 0, of_process = 0, blocked = 0, ignored = 0, caught = 0;
 };
 
-SignalSets signal_sets(const Subject& subject) {
+// Redis reads `stat` ten times a second, which has only the standard signals.
+SignalSets signal_sets(const Subject& subject, bool is_standard_only) {
   SignalSets out;
   const GuestProcess& process = *subject.process;
   if (subject.thread == nullptr || process.status) return out;
   out.of_thread = subject.thread->pending.set();
   out.of_process = process.pending.set();
-  out.blocked = subject.os->signals().blocked(*subject.thread);
+  const GuestThread& thread = *subject.thread;
+  out.blocked = is_standard_only && !thread.blocked_meanwhile
+                    ? host_blocked_standard_signals(thread.real, thread.host_stat)
+                    : subject.os->signals().blocked(thread);
   for (int signal = 1; signal <= kLastSignal; ++signal) {
     const std::uint64_t handler = (*process.actions)[static_cast<std::size_t>(signal)].handler;
     if (handler == SignalAction::kDefault) continue;
@@ -71,7 +76,7 @@ std::string stat(const Subject& subject) {
   const GuestProcess& process = *subject.process;
   const bool is_thread = subject.is_task && subject.thread != nullptr;
   const Nanoseconds age = os.now() - (is_thread ? subject.thread->started : process.started);
-  const SignalSets signals = signal_sets(subject);
+  const SignalSets signals = signal_sets(subject, true);
   const int nice = subject.thread != nullptr ? subject.thread->settings.nice : 0;
   constexpr std::uint64_t kOldSignals = 0x7fff'ffff;
   return formatted("%d (%s) %c %d %d %d 0 -1 4194304 0 0 0 0 ", id_of(subject),
@@ -124,7 +129,7 @@ std::string status(const Subject& subject) {
   const auto add_set = [&out](const char* name, std::uint64_t bits) {
     out += formatted("%s:\t%016" PRIx64 "\n", name, bits);
   };
-  const SignalSets signals = signal_sets(subject);
+  const SignalSets signals = signal_sets(subject, false);
   add_set("SigPnd", signals.of_thread);
   add_set("ShdPnd", signals.of_process);
   add_set("SigBlk", signals.blocked);
