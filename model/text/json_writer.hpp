@@ -5,6 +5,7 @@
 #pragma once
 
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ class JsonWriter {
   // Adds all members of an object that is already JSON to the open object.
   JsonWriter& members_of(std::string_view object);
 
+  // Spares a large document the copies that growing takes. Room that stays unused costs no memory.
+  void reserve(std::size_t bytes) { out_.reserve(bytes); }
   [[nodiscard]] std::string take();
 
  private:

@@ -42,6 +42,10 @@ class Writer {
         world_(process_of(static_cast<std::uint32_t>(events.hosts.size()))) {}
 
   std::string take() {
+    constexpr std::size_t kMessageBytes = 1'500;
+    constexpr std::size_t kOperationBytes = 500;
+    out_.reserve(events_.messages.size() * kMessageBytes +
+                 record_.history.size() * kOperationBytes);
     out_.open_object().key("traceEvents").open_array();
     name_all();
     write_messages();
@@ -54,7 +58,9 @@ class Writer {
     out_.key("digest").text(to_hex(record_.digest));
     out_.key("messages left out").number(events_.hidden.messages);
     out_.key("facts left out").number(events_.hidden.facts);
-    return out_.close_object().close_object().take() += '\n';
+    std::string text = out_.close_object().close_object().take();
+    text += '\n';
+    return text;
   }
 
  private:
