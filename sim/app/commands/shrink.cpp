@@ -129,14 +129,15 @@ ExitStatus execute(const ShrinkCommand& command) {
   const Schedule schedule = job.schedule(job.first_seed);
   const sim::RunOptions run{.expectations = command.selection.expectations,
                             .dispatch = guarded_dispatch()};
-  sim::Workers workers({.count = jobs_that_fit(command.jobs, run_memory_bytes(schedule))}, sim::trial_work(run, portrait_of));
+  sim::Workers workers({.count = jobs_that_fit(command.jobs, run_memory_bytes(schedule))},
+                       sim::trial_work(run, portrait_of));
   const sim::TimeLimit limit = sim::limit_of(command.time_max);
   const auto is_late = [&limit] { return limit.is_over_for_reports(); };
   workers.give_up_when(is_late);
   const std::optional<sim::Trial> first = first_run(schedule, workers);
   if (!first && !workers.failed()) {
-    return fail_with(
-        error_text("--max-time ended before the first run of the scenario did", "raise --max-time"));
+    return fail_with(error_text("--max-time ended before the first run of the scenario did",
+                                "raise --max-time"));
   }
   if (!first) {
     return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
@@ -167,10 +168,13 @@ ExitStatus execute(const ShrinkCommand& command) {
                      ExitStatus::own_failure);
   }
   const sim::Portrait portrait = sim::portrait(workers, shrunk->schedule, *signature);
-  const std::string yaml =
-      file_of(*shrunk, *signature, portrait, command, job) +
-      sim::reseeded_line(workers, shrunk->schedule, *signature, shrunk->trial.events,
-                         {command.reseeds, [&] { return is_interrupted() || is_late(); }});
+  bool is_cut_short = false;
+  const auto stops = [&] { return is_interrupted() || (is_cut_short = is_late()); };
+  const std::string yaml = file_of(*shrunk, *signature, portrait, command, job) +
+                           sim::reseeded_line(workers, shrunk->schedule, *signature,
+                                              shrunk->trial.events, {command.reseeds, stops});
+  if (is_cut_short)
+    print_error("warning: --max-time ended before the reseeded runs, so the file has none\n");
   const auto problem = command.save.empty()
                            ? std::nullopt
                            : os::write_atomically(command.save, escape_controls(yaml));

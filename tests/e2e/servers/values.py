@@ -264,8 +264,10 @@ class Matrix(Followed):
 
 class Fixes(Followed):
     def saved(self, text):
-        self.call(0, "shrink", self.file(text), "--max-time", "1ms", "--reseeds", "4", "--save", "saved.yaml")
-        return (self.folder / "saved.yaml").read_text()
+        shutil.rmtree(self.folder / "results", ignore_errors=True)
+        self.call(1, "fuzz", self.file(text), "--seeds", "1..1", "--no-shrink", "--reseeds", "4")
+        [found] = self.folder.glob("results/fuzz/*/replicas-converge*/schedule.yaml")
+        return Path(shutil.copy(found, self.folder / "saved.yaml")).read_text()
 
     def test_a_fix_passes_the_reseeded_runs(self):
         saved = self.saved(scenario("skips=key-2", *MISSED))

@@ -29,7 +29,7 @@ constexpr const char* kProgram =
     "cluster: { system: { program: /bin/true, read: 'GET :1/{key}', write: 'PUT :1/{key} {value}' "
     "} }\n";
 constexpr const char* kTimeline = R"(timeline:
-  - { label: first, at: 1s, write: key-1..key-3 }
+  - { label: early-write, at: 1s, write: key-1..key-3 }
   - { label: needed-write, at: 20s, write: key-4 }
   - { label: other-crash, at: 30s, crash: node-1, for: 5s }
   - { label: needed-crash, at: 40s, crash: node-2, for: 30s }
@@ -131,7 +131,7 @@ TEST_CASE("shrink: a run that was cut short has no result, and is made again") {
 TEST_CASE("shrink: a stop in the middle of an endless candidate keeps the progress so far") {
   const FakeRuns fake;
   Workers workers({}, fake.work([&fake](ByteView task, Trial&) {
-    if (!mentions(task, "other-crash") && !mentions(task, "first")) fake.get_stuck();
+    if (!mentions(task, "other-crash") && !mentions(task, "early-write")) fake.get_stuck();
   }));
   const auto found = shrink(schedule_from(std::string(kProgram) + kTimeline), kLost, words(),
                             workers, {.stop = [&fake] { return fake.is_stuck(); }});
@@ -139,7 +139,7 @@ TEST_CASE("shrink: a stop in the middle of an endless candidate keeps the progre
   CHECK_FALSE(found->minimal);
   CHECK_FALSE(found->unstable);
   CHECK(size_of(found->schedule).faults == 1);
-  CHECK(found->schedule.timeline.front().label == "first");
+  CHECK(found->schedule.timeline.front().label == "early-write");
   CHECK(workers.open() == 0);
 }
 
