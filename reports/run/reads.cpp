@@ -85,8 +85,8 @@ std::string should_have(const RunRecord& record, const ReadRecord& read) {
     return "It should have answered " + value_excerpt(read.expected_value) + ".";
   const std::string through =
       missed->served_by.is_none() ? "" : " through " + to_name(missed->served_by);
-  return "It should have answered " + value_excerpt(read.expected_value, "\"") + ", written" + through +
-         " at " + to_seconds_text(missed->invoked) + ".";
+  return "It should have answered " + value_excerpt(read.expected_value, "\"") + ", written" +
+         through + " at " + to_seconds_text(missed->invoked) + ".";
 }
 
 // Where an outdated value came from.

@@ -118,8 +118,7 @@ std::string run(const Setup& setup, const Loaded& loaded, bool messages, const T
   sim::explain(loaded.schedule, options, unexplained, record);
   sim::add_causes(loaded.schedule, {.expectations = setup.expectations}, record);
   return reports::run_page_json(
-      record, events,
-      {.version = std::string(kVersion), .command = command_of(setup, loaded)});
+      record, events, {.version = std::string(kVersion), .command = command_of(setup, loaded)});
 }
 
 Json trial_json(const sim::Trial& trial) {
