@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <string>
 #include <string_view>
 
 namespace rejoin::sim::real {
@@ -42,6 +41,8 @@ constexpr std::array kSites = {
 constexpr std::uint64_t kFunctionAlignment = 16;
 // Go's linker orders packages by their dependencies, so the runtime comes first.
 constexpr std::uint64_t kSearchedBytes = std::uint64_t{768} * 1024;
+constexpr std::size_t kScanBytes = std::size_t{32} * 1024;
+constexpr std::size_t kCodeBytesMax = 64;
 
 template <class T>
 bool read_at(int file, T& out, std::uint64_t offset) {
@@ -63,6 +64,24 @@ bool patch(::pid_t thread, std::uint64_t function, const Site& site, std::uint64
          ::ptrace(PTRACE_POKETEXT, thread, at + sizeof words[0], words[1]) == 0;
 }
 
+// Patches the functions that start in the block at this offset of the file.
+bool patch_block(::pid_t thread, const LoadedProgram& program, std::uint64_t offset,
+                 std::uint64_t address) {
+  std::array<char, kScanBytes + kCodeBytesMax> code{};
+  if (::pread(program.file, code.data(), code.size(), static_cast<::off_t>(offset)) < 0) {
+    return false;
+  }
+  bool is_patched = false;
+  for (std::size_t at = 0; at < kScanBytes; at += kFunctionAlignment) {
+    for (const Site& site : kSites) {
+      if (code[at] == site.code[0] && site.code == std::string_view(&code[at], site.code.size())) {
+        is_patched |= patch(thread, address + at, site, program.stub);
+      }
+    }
+  }
+  return is_patched;
+}
+
 }  // namespace
 }  // namespace call_site
 
@@ -75,17 +94,10 @@ bool patch_call_sites(::pid_t thread, const LoadedProgram& program) {
     ::Elf64_Phdr segment{};
     if (!read_at(program.file, segment, header.e_phoff + n * sizeof segment)) break;
     if ((segment.p_flags & (PF_X | PF_W)) != PF_X) continue;
-    std::string code(std::min(segment.p_filesz, kSearchedBytes), '\0');
-    const auto offset = static_cast<::off_t>(segment.p_offset);
-    if (::pread(program.file, code.data(), code.size(), offset) < 0) break;
     const std::uint64_t address = program.entry - header.e_entry + segment.p_vaddr;
-    for (std::size_t at = (0 - address) % kFunctionAlignment; at < code.size();
-         at += kFunctionAlignment) {
-      for (const Site& site : kSites) {
-        if (std::string_view(code).substr(at).starts_with(site.code)) {
-          is_patched |= patch(thread, address + at, site, program.stub);
-        }
-      }
+    const std::uint64_t end = std::min(segment.p_filesz, kSearchedBytes);
+    for (std::uint64_t at = (0 - address) % kFunctionAlignment; at < end; at += kScanBytes) {
+      is_patched |= patch_block(thread, program, segment.p_offset + at, address + at);
     }
   }
   return is_patched;

@@ -4,6 +4,7 @@
 #include <linux/capability.h>
 #include <linux/seccomp.h>
 #include <linux/securebits.h>
+#include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
@@ -140,6 +141,20 @@ void drop_rights() {
   ::_exit(127);  // never: who traces it sees the failure
 }
 
+// The child shares this process's memory until its execve, as with posix_spawn(3). A fork would
+// copy the page tables, and each page would then fault at its next write. The child writes only to
+// its stack and to errno, and there is one at a time. Sanitizers do not know that stack.
+::pid_t start_child(Child& child) {
+  if (kIsSanitized) {
+    const ::pid_t id = ::fork();
+    if (id == 0) become(child);
+    return id;
+  }
+  alignas(16) static std::array<char, std::size_t{64} * 1024> stack;
+  return ::clone([](void* its) -> int { become(*static_cast<const Child*>(its)); },
+                 stack.data() + stack.size(), CLONE_VM | SIGCHLD, &child);
+}
+
 // The report, and what came with it.
 bool hear(int door, Report& report, int& descriptor) {
   ::iovec data{&report, sizeof report};
@@ -206,19 +221,22 @@ std::string Guest::start(const GuestOptions& options) {
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
     return std::string("no process can be made for it: ") + std::strerror(errno);
   }
-  const Child child{.door = ends[1],
-                    .page = clock_.file(),
-                    .executable = options.program.file,
-                    .linker = options.program.linker,
-                    .memory_bytes = options.memory_bytes,
-                    .arguments = arguments.data(),
-                    .environment = environment.data(),
-                    .filter = &seccomp_filter()};
-  first_ = ::fork();
-  if (first_ == 0) become(child);
+  Child child{.door = ends[1],
+              .page = clock_.file(),
+              .executable = options.program.file,
+              .linker = options.program.linker,
+              .memory_bytes = options.memory_bytes,
+              .arguments = arguments.data(),
+              .environment = environment.data(),
+              .filter = &seccomp_filter()};
+  first_ = start_child(child);
   ::close(ends[1]);
   const auto close_door = [&](std::string problem) {
     ::close(ends[0]);
+    if (first_ > 0) {
+      kill(first_);
+      (void)bury(first_);
+    }
     return problem;
   };
   if (first_ < 0) {
@@ -238,7 +256,7 @@ std::string Guest::start(const GuestOptions& options) {
       ::send(ends[0], "", 1, MSG_NOSIGNAL) == 1 && hear(ends[0], report, listener_);
   if (!is_heard || listener_ < 0) return close_door(problem_of(report));
   ::close(ends[0]);
-  CorePin::bring(first_);  // only now, because a child unpins itself as it starts
+  CorePin::bring(first_);  // only now, because a fork unpins itself as it starts
   has_fixed_addresses_ = report.has_fixed_addresses;
   // Who answers will sleep at once: the other may run on the same processor (Linux 6.6).
   constexpr unsigned long kSyncWakeUp = 1;

@@ -32,14 +32,6 @@ constexpr bool kHandlersRunLate = __has_feature(thread_sanitizer);
 constexpr bool kHandlersRunLate = false;
 #endif
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr bool kAllocatorReadsClock = true;
-#elif defined(__has_feature)
-constexpr bool kAllocatorReadsClock = __has_feature(address_sanitizer) || kHandlersRunLate;
-#else
-constexpr bool kAllocatorReadsClock = false;
-#endif
-
 // The kernel refuses to receive into memory that is not all zeros (seccomp_unotify(2)). So a signal
 // that writes here ends a wait that is under way, which begins again, and one that is about to
 // begin. A poll before each wait would do the same with one system call more.
@@ -131,7 +123,7 @@ void GuestWatch::tick_after(Nanoseconds delay) {
 GuestWatch::GuestWatch(std::function<void()> on_tick) : on_tick_(std::move(on_tick)) {
   current_watch = this;
   mask_ticks(SIG_UNBLOCK);
-  if (!kAllocatorReadsClock) forbid_counter();
+  if (!kIsSanitized) forbid_counter();  // the sanitizers' allocators read the clock
   // The same holds for CPUID, which the simulator never executes during a run. execve(2) allows
   // it again for other children.
   if (traps_cpuid() && !std::exchange(is_cpuid_off, true)) {
