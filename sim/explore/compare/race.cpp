@@ -70,48 +70,17 @@ bool is_far_from_limits(const ComparisonRecord& record, const RankedCandidate& c
   return true;
 }
 
-bool contends(const ComparisonRecord& record, const Recommendation& condition,
-              const RankedCandidate& candidate) {
-  return condition.best() != nullptr && !has_clearly_lost(record, candidate, *condition.best());
-}
-
-std::pair<Duration, std::size_t> length_of(const ComparisonRecord& record,
-                                           const RankedCandidate& result) {
-  return {record.run(result.strategy, result.cell, 0).length, result.cell};
-}
-
-// Step 4. Whether its one run agrees with steady runs of the same candidate in a shorter condition.
-bool repeats_steady_result(const ComparisonRecord& record, const RankedCandidate& result) {
-  const RankedCandidate* shortest = &result;
-  for (const Recommendation& condition : record.recommendations.conditions) {
-    for (const RankedCandidate& each : condition.candidates) {
-      if (each.name == result.name && contends(record, condition, each) &&
-          length_of(record, each).first < length_of(record, *shortest).first)
-        shortest = &each;
-    }
-  }
-  return shortest != &result && result.seeds == 1 && is_steady(record, *shortest) &&
-         are_close(result.cost, shortest->cost) && is_far_from_limits(record, result);
-}
-
-bool is_settled_by_one_seed(const ComparisonRecord& record, const Recommendation& condition) {
-  const RankedCandidate* const best = condition.best();
-  return best != nullptr &&
-         std::ranges::all_of(condition.candidates, [&](const RankedCandidate& each) {
-           return !contends(record, condition, each) ||
-                  (are_close(each.cost, best->cost) && repeats_steady_result(record, each));
-         });
-}
-
 // Step 6. `wanted` has the results of all candidates that may win.
 bool needs_own_run(const ComparisonRecord& record, const RankedCandidate& result,
                    const std::vector<const RankedCandidate*>& wanted) {
   if (result.rank == CandidateRank::disqualified || !is_far_from_limits(record, result))
     return true;
+  const auto length = [&record](const RankedCandidate* each) {
+    return std::pair(record.run(each->strategy, each->cell, 0).length, each->cell);
+  };
   const RankedCandidate* shortest = &result;
   for (const RankedCandidate* const each : wanted) {
-    if (each->name == result.name && length_of(record, *each) < length_of(record, *shortest))
-      shortest = each;
+    if (each->name == result.name && length(each) < length(shortest)) shortest = each;
   }
   // One run settles a doubt only if clients are held up no longer here, as by a single failover.
   const auto held_up = [&record](const RankedCandidate& each) {
@@ -151,10 +120,9 @@ std::vector<CompareTask> next_seeds(const ComparisonRecord& record) {
   };
   const bool is_matrix = !record.recommendations.incidents.empty();
   for (const Recommendation& condition : record.recommendations.conditions) {
-    if (!is_matrix && racing::is_settled_by_one_seed(record, condition)) continue;
     const RankedCandidate* const best = condition.best();
     const auto contends = [&](const RankedCandidate& each) {
-      return racing::contends(record, condition, each);
+      return best != nullptr && !racing::has_clearly_lost(record, each, *best);
     };
     std::uint64_t most =
         best == nullptr ? racing::kSeedsToDrop : racing::seeds_for_best(record, *best);

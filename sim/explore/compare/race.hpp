@@ -9,8 +9,6 @@
 //    of its estimate.
 // 4. Scaled runs are expensive, and their traffic often hardly varies. If the first two seeds of
 //    the best agree within 1%, a clear loser stops after one seed, and a steady rival after two.
-//    A longer condition stops after one seed if all that have not lost there are within 1% of each
-//    other and of their own steady results in their shortest condition, and far from all limits.
 // 5. With incidents, all candidates run the same seeds, because each cell is a result.
 // 6. After scaled runs, the best and those tied with it run once at full size. So does a cheaper
 //    candidate whose estimate just misses a limit. If that changes the ranking, the race goes on.

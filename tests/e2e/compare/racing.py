@@ -70,17 +70,6 @@ candidates:
         self.assertIn("estimated at 1/2 scale", out)
         self.assertIn("full size (error)", out)
 
-    def test_a_longer_condition_that_repeats_a_steady_result_needs_one_seed(self):
-        def seeds(conditions, goal=""):
-            path = self.file(f"{QUESTION}candidates: {{ copy: rejoin-sync }}\nconditions: {conditions}\n"
-                             f"goal: {{ minimize: repair-bytes{goal} }}")
-            out, _ = self.output(path, "--set", "preload.scale=2", "--no-confirm", "--no-hazards", "--out", "json=-")
-            return [each["candidates"][0]["seeds"] for each in json.loads(out)["recommendations"]]
-
-        self.assertEqual(seeds("{ timeline.outage.workload.for: [10s, 40s] }"), [2, 1])
-        self.assertEqual(seeds("{ timeline.outage.workload.for: [10s, 40s] }", ", require: { repair-bytes: 3MiB }"), [2, 2])
-        self.assertEqual(seeds("{ preload.value-size: [1KiB, 64KiB] }"), [2, 2])
-
     def test_a_noisy_estimate_gets_more_seeds(self):
         for outage, is_noisy in ("10s", True), ("20m", False):
             found = self.candidates("candidates: { hints: hinted-handoff }", "--set", "preload.scale=8",
