@@ -41,6 +41,12 @@ class Connections(Case):
     def test_a_lost_key_is_found_on_a_shared_connection(self):
         self.assertEqual(self.broken(self.scenario("http loop forgets", FILL, SURVIVE)), set(SURVIVE))
 
+    def test_a_slow_wrong_answer_on_a_shared_connection_counts(self):
+        reads = [{"read": {"keys": key}} for key in ("key-1", "key-2")]
+        for server in ("http loop cold-cache", "redis loop cold-cache"):
+            with self.subTest(server):
+                self.assertEqual(self.broken(self.scenario(server, FILL + reads, ["linearizable"])), {"linearizable"})
+
     def test_only_the_keys_of_a_later_probe_are_read_again_after_it(self):
         check = [*SURVIVE, "returns-to-normal"]
         report = self.passing(self.scenario("http loop", FILL, check))

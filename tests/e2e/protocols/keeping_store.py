@@ -12,7 +12,7 @@ import threading
 import time
 
 PROTOCOL, WAITS, HABIT = (*sys.argv[1:], "")[:3]
-store, connections = {}, {}
+store, connections, cached = {}, {}, set()
 listener = socket.create_server(("", 8080), backlog=16)
 
 
@@ -76,6 +76,10 @@ class Peer:
             return False
         self.is_selected |= command == "SELECT"
         found = None if self.is_selected or (HABIT == "forgets" and key == "key-17") else store.get(key)
+        if HABIT == "cold-cache" and command == "GET" and key == "key-2" and key not in cached:
+            cached.add(key)
+            time.sleep(0.03)
+            found = None
         if PROTOCOL == "redis":
             reply = "+OK\r\n" if command != "GET" else f"${len(found)}\r\n{found}\r\n" if found else "$-1\r\n"
         else:

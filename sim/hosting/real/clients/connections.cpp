@@ -104,6 +104,7 @@ class Connections::End final : public TcpOwner {
       tls_ ? receive(tls_->receive(data)) : receive(data);
       block_.consume(data.size());
     }
+    const bool is_framed = response_.has_value();
     using State = wire::TlsSession::State;
     const State tls = tls_ ? tls_->state() : State::open;
     bool is_over = block_.is_read_shut() || tls == State::closed || tls == State::failed;
@@ -114,7 +115,7 @@ class Connections::End final : public TcpOwner {
       end(is_orderly && all_.node_.has_programs() ? StreamState::closed : StreamState::reset);
     }
     write(grpc_ ? grpc_->take_output() : "");
-    if (is_plain()) check_reuse();
+    if (is_plain()) check_reuse(is_framed);
     if (response_ || !done_) is_over = is_over || is_cut_off_ || (!awaits_close_ && !is_reusable());
     if (is_over) close();
     std::optional<Response> response = std::exchange(response_, {});
@@ -173,7 +174,8 @@ class Connections::End final : public TcpOwner {
     commit();
   }
 
-  void check_reuse() {
+  // `is_framed`: the reply has ended by its own length, and not with the connection.
+  void check_reuse(bool is_framed) {
     if (!is_shared_) return;
     Reuse& server = reuse();
     const bool is_last = block_.is_read_shut() || (response_ && !response_->keeps_connection);
@@ -191,8 +193,13 @@ class Connections::End final : public TcpOwner {
     const bool has_failed =
         !response_->is_complete && response_->meaning == Meaning::unknown && !response_->redirect;
     const bool is_misread = std::ranges::count(kMisreadStatuses, response_->number) != 0;
-    response_->is_doubtful =
-        !is_cut_off_ && (is_half_closed_ || (is_reused_ && (has_failed || is_misread)));
+    // Our close may make a server give up, but cannot make up an answer. A second read would hide
+    // a wrong one.
+    const bool is_answer =
+        response_->is_complete && (response_->meaning == Meaning::missing ||
+                                   (is_framed && response_->meaning == Meaning::success));
+    response_->is_doubtful = !is_cut_off_ && ((is_half_closed_ && !is_answer) ||
+                                              (is_reused_ && (has_failed || is_misread)));
     if (is_reused_) (response_->is_doubtful ? server.has_failed : server.has_answered_twice) = true;
   }
 
