@@ -140,6 +140,7 @@ struct Explanation {
     std::vector<std::string> without{};  // labels of faults; empty: it has other weather instead
     Outcome outcome{};
     Contrast contrast{};
+    bool lacks_late_steps = false;  // It also leaves out the steps after the failure.
   };
 
   std::string scenario{};

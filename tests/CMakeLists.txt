@@ -355,7 +355,7 @@ if(REJOIN_REAL)
   rejoin_test("e2e/servers: values, the path of a write" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Paths)
   rejoin_test("e2e/servers: values, encodings, moments, repairs and fixes" TIER extended TARGETS rejoin
-    COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Encodings Moments Repairs Matrix Fixes)
+    COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Encodings Moments LateSteps Repairs Matrix Fixes)
   rejoin_test("e2e/servers: values, the cost of a repair agrees with a service's counters" TIER extended
     TARGETS rejoin PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Accuracy)
   rejoin_test("e2e/servers: crash reports of Python, and rejected responses" TIER default TARGETS rejoin

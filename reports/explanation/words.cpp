@@ -132,9 +132,10 @@ Texts of_counterfactual(const Explanation& all) {
             (all.weathers == 0 ? "--reseeds is 0." : "no reseeded run avoided it.")};
   }
   const Texts& without = all.twin->without;
+  const char* const late = all.twin->lacks_late_steps ? " and the steps after the failure" : "";
   return {fmt::format("In the counterfactual run ({}), {}.",
                       without.empty() ? "reseeded just before the last chance"
-                                      : "the same seed, without " + steps_text(without),
+                                      : "the same seed, without " + steps_text(without) + late,
                       all.twin->outcome.says)};
 }
 

@@ -146,6 +146,11 @@ class Inquiry {
     Labels late;
     for (const Step& step : schedule_.timeline) late.push_back(step.label);
     late = except(late, fired_by(failure.at, late, lab_.original()));
+    // Without its end, an early fault would be another fault.
+    std::erase_if(late, [this, all = late](const std::string& label) {
+      const auto step = fired_.find(label);
+      return step != fired_.end() && !except(step->second.cures, all).empty();
+    });
     if (except(faults_, late) == faults_ || !has_time_for(1) || !lab_.leave_out(late)) return;
     left_out_ = late;
     out_.notes.push_back("The reruns that remove faults also leave out " +
@@ -226,7 +231,7 @@ class Inquiry {
     if (examined.size() < faults_.size())
       out_.notes.emplace_back(
           "There was no time to remove the other faults one by one (--max-time).");
-    if (const Labels cures = except(faults_, suspects); !cures.empty())
+    if (const Labels cures = except(except(faults_, suspects), left_out_); !cures.empty())
       out_.notes.push_back(
           "The reruns keep the steps that repair, back up, or end a fault that they keep: " +
           list_text(cures) + ".");
@@ -276,6 +281,7 @@ class Inquiry {
   void make_twin(const Variant& variant) {
     lab_.announce("making the counterfactual run");
     Explanation::Twin twin{.without = variant.without, .outcome = lab_.outcomes({variant}).front()};
+    twin.lacks_late_steps = !variant.without.empty() && !left_out_.empty();
     twin.contrast = lab_.contrast(variant, twin.outcome.pinned);
     if (!lab_.stopped()) out_.twin = std::move(twin);
   }

@@ -38,12 +38,12 @@ class Lab {
   // Whether a second run of the schedule does the same. That is the run which is recorded.
   [[nodiscard]] bool repeats();
 
-  // Variants without fresh weather are run once, however often they are asked for.
+  // Variants that are not reseeded are run once, however often they are asked for.
   [[nodiscard]] std::vector<Explanation::Outcome> outcomes(const std::vector<Variant>& variants);
   [[nodiscard]] Explanation::Outcome without(const Labels& steps);
   // Whether `without` would answer from memory.
   [[nodiscard]] bool knows(const Labels& steps) const { return recall(steps).has_value(); }
-  // Leaves these steps out of all variants without fresh weather, if the run without them fails at
+  // Leaves these steps out of all variants that are not reseeded, if the run without them fails at
   // the same instant. Returns whether it does.
   bool leave_out(const Labels& late_steps);
   [[nodiscard]] std::vector<EventTold> tell(const std::vector<std::uint64_t>& events);

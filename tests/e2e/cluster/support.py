@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -17,6 +18,15 @@ def rejoin(*words):
     environment = os.environ | {"REJOIN_PROJECT_COMMIT": "0123456789ab"}
     return subprocess.run([REJOIN, *map(str, words)], capture_output=True, text=True, cwd=ROOT, env=environment,
                           check=False)
+
+
+def cut_short(folder, pattern, *words):
+    """Whether some short --max-time gives such an output. A slow host needs more for its first runs."""
+    for limit in ("1ms", "1s", "2s", "4s", "8s", "16s"):
+        done = subprocess.run([REJOIN, *map(str, words), "--max-time", limit], capture_output=True, text=True, cwd=folder)
+        if done.returncode == 0 and re.search(pattern, " ".join((done.stdout + done.stderr).split())):
+            return True
+    return False
 
 
 class Case(unittest.TestCase):

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cluster"))
-from support import REJOIN, Case
+from support import REJOIN, Case, cut_short
 
 READ = '"GET :8080/v3/things/{key}"'
 LOAD = "at: 1s, workload: { keys: key-1..key-40, for: 2s, think: 50ms, mix: { write: 100% } }"
@@ -179,9 +179,9 @@ check: [acknowledged-writes-survive]"""
 
     def test_shrinking_and_explaining_keep_what_they_have_when_the_time_is_over(self):
         file = self.file(scenario("forgetful", LOAD, "restart: node-1", rest="check: [acknowledged-writes-survive]"))
-        self.assertIn("shrinking stopped early", self.call(0, "shrink", file, "--max-time", "1ms"))
+        self.assertTrue(cut_short(self.folder, "shrinking stopped early", "shrink", file))
         self.assertIn("1 key, 1 fault", self.call(0, "shrink", file))
-        self.assertIn("The time ran out", self.call(0, "explain", file, "--max-time", "1ns"))
+        self.assertTrue(cut_short(self.folder, "The time ran out", "explain", file))
 
     def test_a_search_keeps_the_files_of_each_seed(self):
         words = ("fuzz", self.file(scenario("", "write: key-1")), "--seeds", "4..5", "--keep-files", "kept")

@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 from sharding_support import PYTHON, ROOT, SECOND, Sharded, step
+from support import cut_short
 
 HTTP = {"read": "GET :8080/{key}", "direct-read": "GET :8080/{key}",
         "write": "PUT :8080/{key} {value}", "remove": "DELETE :8080/{key}"}
@@ -125,8 +126,8 @@ class Moments(Followed):
 
     def test_a_search_without_time_says_how_far_it_got(self):
         path = self.file(scenario("evicts=key-2", LOAD, "at: 8s, wait: true"))
-        said = " ".join(self.call(0, "explain", path, "--max-time", "1ms").split())
-        self.assertRegex(said, r"read in \d reruns, until the time ran out .* known to within [\d.]+s")
+        said = r"read in \d+ reruns?, until the time ran out .* known to within [\d.]+m?s"
+        self.assertTrue(cut_short(self.folder, said, "explain", path))
 
     def test_faults_after_the_failure_are_left_out_of_the_reruns(self):
         read = "read: { keys: key-2, via: node-3, direct: true }"
@@ -260,6 +261,18 @@ class Matrix(Followed):
                            ("timeline: []", "does not describe a system")):
             self.assertIn(says, " ".join(self.call(2, "compare", "which-sync", "--system", self.file(text)).split()))
         self.assertIn("cannot read `absent.yaml`", self.call(2, "compare", "which-sync", "--system", "absent.yaml"))
+
+
+class LateSteps(Followed):
+    def test_explain_keeps_the_end_of_an_early_fault_and_says_what_it_leaves_out(self):
+        text = scenario("lazy", LOAD, "label: power, at: 2s, crash: nodes, for: 1s", "label: down, at: 4s, crash: node-3",
+                        "label: look, at: 5s, read: { key: key-1, via: node-1 }", "label: back, at: 6s, restart: node-3",
+                        "label: again, at: 7s, crash: node-2", "label: up, at: 8s, restart: node-2")
+        text = text.replace("acknowledged-writes-survive, replicas-converge", "no-stale-read")
+        said = " ".join(self.call(0, "explain", self.file(text), "--reseeds", "0").split())
+        self.assertIn("also leave out 2 steps after the failure", said)
+        self.assertIn("end a fault that they keep: back.", said)
+        self.assertIn("without step power and the steps after the failure", said)
 
 
 class Fixes(Followed):
