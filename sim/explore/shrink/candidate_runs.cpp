@@ -10,7 +10,7 @@ namespace rejoin::sim {
 std::optional<CandidateRuns::Result> CandidateRuns::result_of(const Schedule& schedule,
                                                               std::uint64_t events_max) {
   const Hash128 key = hash128(encode_schedule(schedule));
-  if (const auto known = known_.find(key); known != known_.end()) return known->second;
+  if (const Result* const known = recall(key, events_max)) return *known;
   Result out;
   for (int attempt = 0; attempt < (is_inexact_ ? kInexactAttempts : 1) && !out.failure; ++attempt) {
     const std::uint64_t task = start(schedule, events_max);
@@ -18,13 +18,14 @@ std::optional<CandidateRuns::Result> CandidateRuns::result_of(const Schedule& sc
     out = early_.extract(task).mapped();
     ++count_;
   }
-  if (!is_inexact_ && out.is_exact) known_[key] = out;
+  if (!is_inexact_ && out.is_exact) known_[key] = {.result = out, .events_max = events_max};
   return out;
 }
 
 bool CandidateRuns::foresee(const Schedule& schedule, std::uint64_t events_max) {
   if (workers_.open() >= workers_.count()) return false;
-  if (!known_.contains(hash128(encode_schedule(schedule)))) start(schedule, events_max);
+  if (recall(hash128(encode_schedule(schedule)), events_max) == nullptr)
+    start(schedule, events_max);
   return true;
 }
 
@@ -41,6 +42,15 @@ Workers& CandidateRuns::idle_workers() {
 void CandidateRuns::assume_inexact() {
   is_inexact_ = true;
   known_.clear();
+}
+
+const CandidateRuns::Result* CandidateRuns::recall(const Hash128& schedule,
+                                                   std::uint64_t events_max) const {
+  const auto known = known_.find(schedule);
+  if (known == known_.end()) return nullptr;
+  const auto& [result, bound] = known->second;
+  // A run that its bound has cut off may fail if it goes on.
+  return !result.failure && result.events >= bound && events_max > bound ? nullptr : &result;
 }
 
 std::uint64_t CandidateRuns::start(const Schedule& schedule, std::uint64_t events_max) {
@@ -66,6 +76,7 @@ bool CandidateRuns::wait_until(const std::function<bool()>& is_done) {
     Trial trial = trial_of(under_way_.extract(answer->task).mapped(), *answer);
     Result& result = early_[answer->task];
     result.is_exact = !trial.may_differ();
+    result.events = trial.events;
     if (trial.shows(signature_)) result.failure = std::make_shared<Trial>(std::move(trial));
   }
   return true;

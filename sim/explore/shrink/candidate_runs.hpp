@@ -1,7 +1,8 @@
 // Runs the candidates of one shrink in workers, and remembers their results.
 //
 // Invariants:
-// 1. While runs are exact, `result_of` runs each schedule once. `repeat` always makes a real run.
+// 1. While runs are exact, `result_of` runs each schedule once, unless its bound has cut it
+//    off and is then raised. `repeat` always makes a real run.
 // 2. A run that was abandoned has no result, and is neither counted nor remembered.
 // 3. Results and the count do not depend on the number of workers: a run that `foresee` has started
 //    counts only when `result_of` asks for it, with the same bound.
@@ -24,6 +25,7 @@ class CandidateRuns {
   struct Result {
     std::shared_ptr<const Trial> failure{};  // null unless the run shows the signature
     bool is_exact = true;
+    std::uint64_t events = 0;
   };
 
   // The workers and the signature outlive it. `gives_up` is asked several times a second during a
@@ -49,6 +51,13 @@ class CandidateRuns {
   [[nodiscard]] std::uint64_t count() const { return count_; }
 
  private:
+  struct Known {
+    Result result{};
+    std::uint64_t events_max = 0;
+  };
+
+  // Null if the schedule has to be run.
+  [[nodiscard]] const Result* recall(const Hash128& schedule, std::uint64_t events_max) const;
   // Returns the number of the task, which is under way or in `early_`.
   std::uint64_t start(const Schedule& schedule, std::uint64_t events_max);
   // Returns false if it has given up.
@@ -57,7 +66,7 @@ class CandidateRuns {
   Workers& workers_;
   const Signature& signature_;
   std::function<bool()> gives_up_;
-  std::map<Hash128, Result> known_;                   // by schedule
+  std::map<Hash128, Known> known_;                    // by schedule
   std::map<std::uint64_t, Result> early_;             // by task, until `result_of` takes them
   std::map<std::uint64_t, std::uint64_t> under_way_;  // the seed of each task
   std::uint64_t count_ = 0;
