@@ -10,7 +10,7 @@
 // 1. Every offer stays true whatever other offers are taken, up to one that is marked as the last.
 // 2. No shortcut passes a point at which the scheduler would have acted: a stall, a crash point, an
 //    alarm, a nap or the end of a turn. `calls_left` and `deadline` end before the first of them.
-// 3. A program can write to this memory, so the supervisor trusts nothing in it.
+// 3. A program can write to this memory, so the supervisor checks the log before it uses it.
 #pragma once
 
 enum {  // NOLINT(performance-enum-size): it is C

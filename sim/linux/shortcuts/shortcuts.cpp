@@ -119,14 +119,15 @@ bool Linux::follow_shortcuts(GuestThread& thread, int& turn) {
     CHECK_THAT(thread.reply.value == entry.result);
     return after_call(thread);
   };
-  while (!log.empty()) {
+  for (Nanoseconds earliest = now_; !log.empty();) {
     const std::optional<shortcut_entry> entry = shortcuts::take_entry(log, past_buffer_);
-    if (!entry || calls_left-- == 0 || entry->time > stopped_at) {
+    if (!entry || calls_left-- == 0 || entry->time < earliest || entry->time > stopped_at) {
       fail({"vdso-overwritten",
             printable(thread.process->program) + " has written to the page behind its vDSO"});
       return false;
     }
     if (!carry_out(*entry)) return false;
+    earliest = entry->time;
     // The steps of the scheduler after each call, which the offer has shown to have no effect.
     if (options_.stalls.longest != 0) (void)random();
     if (options_.spins != nullptr) ++options_.spins->turn;

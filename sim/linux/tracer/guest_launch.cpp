@@ -106,6 +106,9 @@ void drop_rights() {
 [[noreturn]] void become(const Child& child) {
   ::setsid();
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // First, so that no call here changes errno while the supervisor attaches.
+  char may_go = 0;
+  if (TEMP_FAILURE_RETRY(::recv(child.door, &may_go, 1, 0)) != 1) ::_exit(127);
   // Not through glibc, which protects two signals that its posix_spawn leaves ignored.
   const std::array<std::uint64_t, 4> default_action{};
   for (int signal = 1; signal < NSIG; ++signal) {
@@ -131,8 +134,6 @@ void drop_rights() {
   // No other flag is inherited: some change the layout of memory.
   const bool is_fixed = ::personality(ADDR_NO_RANDOMIZE) >= 0;
   if (::prctl(PR_SET_TSC, PR_TSC_SIGSEGV, 0, 0, 0) != 0) give_up(LaunchStep::clock);
-  char may_go = 0;
-  if (::recv(kDoor, &may_go, 1, 0) != 1) ::_exit(127);
   drop_rights();
   const int calls = install_filter(*child.filter);
   if (calls < 0) give_up(LaunchStep::filter);
