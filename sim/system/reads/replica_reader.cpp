@@ -102,7 +102,7 @@ void ReplicaReader::converge(const std::function<void(bool)>& done) {
            });
   };
   ConvergenceGoal goal{is_reached, [this] { return may_converge(); }, is_recovering_};
-  // The checks have judged the first reads of the recovery phase, and have ended before the probes
+  // The checks have seen the first reads of the recovery phase, and have ended before the probes
   // that followed. Only the count of lost writes needs the keys of those.
   if (has_final_reads_ && !reads_.waited && !needs_cut()) {
     goal.known = reads_.by_key;
