@@ -131,8 +131,8 @@ struct Portrait {
 };
 using Portray = std::function<Portrait(const Schedule&, const Signature&)>;
 
-// With `verdict`, a trial has no causes and none of the warnings of control runs. For a real program,
-// each of those takes another run.
+// With `verdict`, a trial has no causes and none of the warnings of control runs. For a real
+// program, each of those takes another run.
 enum class TrialDetail : std::uint8_t { full, verdict };
 
 // Tasks of a worker: a run of what a seed draws; of a schedule; what a seed draws.

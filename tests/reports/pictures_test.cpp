@@ -63,8 +63,10 @@ RunEvents hand_events() {
   send(3, 2, 0, Purpose::foreground, 68s + 200ms, 68s + 201ms, 0, 9100);
   send(2, 3, 2, Purpose::foreground, 68s + 201ms, 68s + 202ms, 0, 9105);
   events.messages[6].arrive_event = 9120;
-  events.facts.push_back({.at = test::at(30s), .event = 8000, .host = 2, .kind = 0, .text = EventText(kNasty)});
-  events.facts.push_back({.at = test::at(30s), .event = 8000, .kind = 1, .text = EventText(kNasty)});
+  events.facts.push_back(
+      {.at = test::at(30s), .event = 8000, .host = 2, .kind = 0, .text = EventText(kNasty)});
+  events.facts.push_back(
+      {.at = test::at(30s), .event = 8000, .kind = 1, .text = EventText(kNasty)});
   for (std::uint32_t n = 1; n <= 3; ++n) {
     RunEvents::NodeSpan span{.from = {}, .to = test::at(50s), .what = test::alive(n, 100)};
     events.spans.push_back({span});

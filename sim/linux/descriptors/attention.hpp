@@ -1,10 +1,10 @@
+// How a program waits for a file. Clients tell from it whether they may reuse a connection.
 #pragma once
 
 #include <cstdint>
 
 namespace rejoin::sim::real {
 
-// The way in which a program waits for input on a file.
 enum class Attention : std::uint8_t {
   none,
   thread,      // A thread is blocked on it, as in read(2) or poll(2).

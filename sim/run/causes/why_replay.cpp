@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "model/capabilities.hpp"
 #include "model/check.hpp"
 #include "model/flat_map.hpp"
 #include "model/run_events.hpp"
@@ -36,10 +37,12 @@ void explain(const Schedule& schedule, const RunOptions& options,
   if (record.shows_keys) {
     Schedule replay = schedule;
     replay.limits.virtual_time = end.time_since_epoch();
-    // These checks are the most expensive, and they only watch the built-in store.
-    std::erase_if(replay.check, [&record](const std::string& name) {
+    // These checks are the most expensive. A system that reports its internals is not read for
+    // them.
+    const bool is_only_watched = capabilities_of(schedule).reports_internals;
+    std::erase_if(replay.check, [is_only_watched](const std::string& name) {
       const InvariantSpec* const spec = Invariants::find(name);
-      return record.system.empty() && spec != nullptr && spec->traits.keeps_history &&
+      return is_only_watched && spec != nullptr && spec->traits.keeps_history &&
              !spec->traits.needs_audit;
     });
     RunOptions logged{.expectations = false,

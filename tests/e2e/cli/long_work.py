@@ -20,13 +20,13 @@ timeline: [{ write: key-1 }, { at: 100000h, wait: true }]
 limits: { virtual-time: 200000h, events: 1000000000000 }
 """
 STORE = "format: 1\ncluster: { nodes: 3 }" + ENDLESS
-PROGRAM = f"""format: 1
+PROGRAM = """format: 1
 cluster:
   nodes: 2
   system:
     program: python3 server.py FOLDER
-    read: "GET :8080/v3/things/{{key}}"
-    write: "PUT :8080/v3/things/{{key}} {{value}}"
+    read: "GET :8080/v3/things/{key}"
+    write: "PUT :8080/v3/things/{key} {value}"
 """ + ENDLESS.replace("{ write", "{ at: 1s, write")
 
 

@@ -65,7 +65,7 @@ class Values(Pages):
             trace = self.rejoin("run", name, "--trace")
             data = self.page("run", name)
             messages = data["messages"]
-            arrived = [text for text, at in zip(messages["text"], messages["arrived"]) if at is not None]
+            arrived = [text for text, at in zip(messages["text"], messages["arrived"], strict=True) if at is not None]
             texts = {data["strings"][each] for each in arrived + data["facts"]["text"] if each}
             self.assertGreater(len(texts), 100)
             traced = {match[0] for line in trace.splitlines() if (match := re.search(r"\b[A-Z]\w+\{.*\}", line))}

@@ -56,8 +56,8 @@ class InFolder(unittest.TestCase):
         timeline = "".join(f"  - {{ {step} }}\n" for step in steps)
         cluster = self.scenario().split("\ncluster:")[1].split("\nnemesis:")[0]
         self.write("steps.yaml", f"format: 1\ncluster:{cluster}\ncheck: [programs-behave]\ntimeline:\n{timeline}")
-        return [each["result"] for each in json.loads(self.rejoin(0, "run", "steps.yaml", "--verify", "--format",
-                                                                  "json"))["reads"]]
+        self.rejoin(0, "run", "steps.yaml", "--verify", "--out", "json=steps.json")
+        return [each["result"] for each in json.loads((self.folder / "steps.json").read_text())["reads"]]
 
 
 class Commands(InFolder):

@@ -292,7 +292,8 @@ def test_the_supervisor_and_its_guests_share_one_core(simulator):
     if not os.path.exists(f"/proc/self/task/{os.getpid()}/children"):
         return
     directory = checkout(simulator, "pinned", "sh -c 'while :; do echo > /dev/null; done'", {}, timeline=[{"at": "60s", "wait": True}])
-    run = subprocess.Popen([simulator.rejoin, "run", "s.yaml"], cwd=directory, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    run = subprocess.Popen([simulator.rejoin, "run", "s.yaml"], cwd=directory, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+                           env=os.environ | {"REJOIN_PROGRESS": "off"})  # Another child would print the progress.
     try:
         for _ in range(3000):
             with contextlib.suppress(ProcessLookupError):
