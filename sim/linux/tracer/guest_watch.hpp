@@ -21,6 +21,7 @@ namespace rejoin::sim::real {
 inline constexpr bool kIsSanitized = true;
 #elif defined(__has_feature)
 inline constexpr bool kIsSanitized =
+    // NOLINTNEXTLINE(misc-redundant-expression): both are 0 in an ordinary build
     __has_feature(address_sanitizer) || __has_feature(thread_sanitizer);
 #else
 inline constexpr bool kIsSanitized = false;

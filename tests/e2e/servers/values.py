@@ -265,14 +265,14 @@ class Matrix(Followed):
 
 class LateSteps(Followed):
     def test_explain_keeps_the_end_of_an_early_fault_and_says_what_it_leaves_out(self):
-        text = scenario("lazy", LOAD, "label: power, at: 2s, crash: nodes, for: 1s", "label: down, at: 4s, crash: node-3",
-                        "label: look, at: 5s, read: { key: key-1, via: node-1 }", "label: back, at: 6s, restart: node-3",
-                        "label: again, at: 7s, crash: node-2", "label: up, at: 8s, restart: node-2")
+        text = scenario("skips=key-2", *MISSED, "label: other, at: 7s, crash: node-2",
+                        "label: look, at: 8s, read: { keys: key-2, via: node-3, direct: true }", "label: up, at: 9s, restart: node-2",
+                        "label: again, at: 10s, crash: node-1", "label: last, at: 11s, restart: node-1")
         text = text.replace("acknowledged-writes-survive, replicas-converge", "no-stale-read")
         said = " ".join(self.call(0, "explain", self.file(text), "--reseeds", "0").split())
         self.assertIn("also leave out 2 steps after the failure", said)
-        self.assertIn("end a fault that they keep: back.", said)
-        self.assertIn("without step power and the steps after the failure", said)
+        self.assertIn("end a fault that they keep: back and up.", said)
+        self.assertIn("without step down and the steps after the failure", said)
 
 
 class Fixes(Followed):

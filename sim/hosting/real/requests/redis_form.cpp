@@ -140,7 +140,8 @@ class Replies {
       scanned_ = bytes_.size() - scan.bytes_left();
       if (item->type != '*' || item->is_nil()) continue;
       items_left_ += static_cast<std::uint64_t>(item->number);
-      if ((items_ += static_cast<std::uint64_t>(item->number)) <= kItemsMax) continue;
+      items_ += static_cast<std::uint64_t>(item->number);
+      if (items_ <= kItemsMax) continue;
       problem_ = "the reply has more than a million elements";
       return false;
     }

@@ -1,4 +1,5 @@
 #include "sim/scenario/read/nemesis/tolerances.hpp"
+#include <map>
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "sim/scenario/parse/yaml.hpp"
@@ -209,7 +210,12 @@ Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary&
       continue;
     }
     if (find_named(requests, row->name) != nullptr) continue;
-    Tree own = parse_yaml("tolerates", std::string(row->faults), problems).value_or(Tree());
+    // Each story and each seed reads the nemesis again.
+    static std::map<const ToleranceSpec*, Tree> parsed;
+    const auto [known, is_new] = parsed.try_emplace(row);
+    if (is_new)
+      known->second = parse_yaml("tolerates", std::string(row->faults), problems).value_or(Tree());
+    Tree own = known->second;
     tolerating::move_to(own, name.mark);
     requests.push_back({.kind = RequestKind::fault_class,
                         .name = std::string(row->name),
