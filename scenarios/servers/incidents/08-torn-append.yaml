@@ -8,7 +8,7 @@ timeline:
   - { label: formed, wait: converged }
   - { label: T1, partition: [[last-node], [others]], needs: partitions }
   - label: T2
-    for-each: 8
+    for-each: 16
     steps:
       - { crash-at: { target: last-node, boundary: during-sync, down: 200ms }, for: 1s, may-miss: true }
       - { write: { keys: long-each-turn, via: last-node, value-size: 40KiB } }
