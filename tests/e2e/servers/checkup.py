@@ -43,8 +43,7 @@ class Logkv(unittest.TestCase):
         for bug, incident in INCIDENT_OF_BUG.items():
             with self.subTest(bug):
                 flags = [f"--set=cluster.system.{nodes}=-bugs {bug}" for nodes in ("first", "others")]
-                # About one power failure in six tears no record.
-                report = self.report(1, "run", "scenario.yaml", "--set", f"incident={incident}", "--seeds=1..5", *flags)
+                report = self.report(1, "run", "scenario.yaml", "--set", f"incident={incident}", *flags)
                 self.assertIn("acknowledged-writes-survive", [each["invariant"] for each in report["violations"]])
 
 
