@@ -26,6 +26,7 @@
 namespace rejoin {
 
 struct MeasuredTable;  // model/measurement.hpp
+struct Stall;          // model/records/stall.hpp
 struct ValueTrace;     // model/records/value_trace.hpp
 
 enum class Verdict : std::uint8_t {
@@ -239,6 +240,8 @@ struct RunRecord {
   std::string saved_for{};
   // This is null unless the run was traced (sim/run/causes/values/value_tracer.hpp).
   std::shared_ptr<const ValueTrace> values{};
+  // The evidence of an external system that stopped answering. It is null for other runs.
+  std::shared_ptr<const Stall> stall{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

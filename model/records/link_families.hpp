@@ -57,6 +57,8 @@ enum class InForce : std::uint8_t { at_write, at_time, afterwards };
 enum class LastChange : std::uint8_t { key, log, none };
 enum class Held : std::uint8_t { guaranteed, nothing_to_check, not_provoked };
 
+enum class Stall : std::uint8_t;  // stall.hpp
+
 }  // namespace how
 
 enum class PlainKind : std::uint16_t;  // link_kind.hpp
@@ -69,6 +71,6 @@ using LinkKind =
                  how::Replaced, how::Answer, how::Order, how::Rule, how::Stamp, how::Returned,
                  how::Tombstone, how::AcceptedOld, how::Absence, how::Repair, how::Omission,
                  how::FullCopies, how::Hint, how::Elected, how::Detector, how::Outcome, how::Down,
-                 how::InForce, how::LastChange, how::Held>;
+                 how::InForce, how::LastChange, how::Held, how::Stall>;
 
 }  // namespace rejoin
