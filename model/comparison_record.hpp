@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "model/comparison_reasons.hpp"
 #include "model/fields.hpp"
 #include "model/records/caveats.hpp"
 #include "model/records/recommendation.hpp"
@@ -93,8 +94,9 @@ struct WorstPhase {
   // These settings of `fetch` give that repetition.
   Duration pass_at{};
   std::uint32_t pass_turn = 0;
+  std::optional<TimeSplit> split{};  // of `value`, if that is the time of a recovery
   friend bool operator==(const WorstPhase&, const WorstPhase&) = default;
-  REJOIN_FIELDS(value, pass_at, pass_turn)
+  REJOIN_FIELDS(value, pass_at, pass_turn, split)
 };
 
 struct ComparedRun {
@@ -116,13 +118,18 @@ struct ComparedRun {
   // Only of a run that disqualifies its candidate: the invariant, and the cause as `run` gives it.
   std::string explained{};
   std::string why{};
+  std::vector<CitedSetting> cited_settings{};      // by that cause
+  std::map<std::string, TimeSplit> time_splits{};  // by metric; see also `worst_phase`
+  std::int64_t dropped_hints = 0;
+  bool has_collected_tombstones = false;
   RequestLedger requests{};
   std::map<std::string, WorstPhase> worst_phase{};  // by metric; only those of the goal
   std::string hazard{};  // If the run is that of a hazard, this describes it: `a fast clock`.
   std::int64_t rate_percent = 100;  // that its slowest workload reached, if one missed its `rate`
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
   REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,
-                promises_checked, details, late_period, is_replayable, explained, why, requests,
+                promises_checked, details, late_period, is_replayable, explained, why,
+                cited_settings, time_splits, dropped_hints, has_collected_tombstones, requests,
                 worst_phase, hazard, rate_percent)
 };
 
@@ -202,6 +209,7 @@ struct ComparisonRecord {
   std::uint32_t scale = 1;         // above 1, the metrics of `runs` are estimates (sim/run/scaling)
   std::vector<Confirmation> confirmations;
   Recommendations recommendations{};  // see sim/explore/compare/ranking.hpp
+  Reruns reruns{};                    // see sim/explore/compare/reasons/bottlenecks.hpp
 
   // Null if there is none.
   [[nodiscard]] const ComparedRun* at_full_size(std::size_t strategy, std::size_t cell) const;

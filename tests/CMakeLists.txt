@@ -174,6 +174,10 @@ foreach(subject recommendations service equal_tests incidents candidates measure
   rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()
+rejoin_test("e2e/compare: reasons" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/reasons.py ${rejoin} Cases)
+rejoin_test("e2e/compare: reruns confirm the reasons of generated questions" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/reasons.py ${rejoin} Many)
 rejoin_test("e2e/compare: scaled runs estimate the full size" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/scaling.py ${rejoin})
 rejoin_test("e2e/compare: generated questions" TIER nightly TARGETS rejoin

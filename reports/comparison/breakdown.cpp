@@ -116,6 +116,55 @@ std::string ledger_caveat(const ComparisonRecord& record) {
          "rest.";
 }
 
+Table time_table(const ComparisonRecord& record) {
+  Table out{.columns = {{"candidate"}}};
+  for (const TimePart& part : kTimeParts) out.columns.push_back({part.name, Align::right});
+  out.columns.push_back({"total", Align::right});
+  const auto text = [](Duration time) { return value_text("converged_after_ns", time.count()); };
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      const std::optional<TimeSplit> split = typical_split(record, each);
+      if (!split) continue;
+      out.rows.push_back({marked_name(condition, each),
+                          {split->has_detection ? text(split->detection) : "unknown"},
+                          {text(split->waiting)},
+                          {text(split->transfer)},
+                          {text(split->total())}});
+    }
+  }
+  return out;
+}
+
+std::string time_title(const ComparisonRecord& record) {
+  return split_metric(record.goal) == "converged_after_ns" ? "Time to convergence"
+                                                           : "Time to full redundancy";
+}
+
+std::vector<std::string> time_caveats(const ComparisonRecord& record) {
+  const std::string metric = split_metric(record.goal);
+  std::vector<std::string> partly;
+  std::vector<std::string> unsplit;
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      const std::optional<TimeSplit> split = typical_split(record, each);
+      const auto has_time = [&](const RankedCandidate& part) {
+        return ranked_value(typical_run(record, part), metric).value_or(kNever) != kNever;
+      };
+      if (split ? split->has_detection : !std::ranges::all_of(each.parts(), has_time)) continue;
+      std::vector<std::string>& names = split ? partly : unsplit;
+      if (std::ranges::count(names, each.name) == 0) names.push_back(each.name);
+    }
+  }
+  std::vector<std::string> out;
+  if (!partly.empty())
+    out.push_back("An external system does not show when it notices a fault, so the waiting of " +
+                  join_words(partly) + " includes detection and comparisons.");
+  if (!unsplit.empty())
+    out.push_back("The recovery time of " + join_words(unsplit) +
+                  " is not split, because the repaired values could not be followed in messages.");
+  return out;
+}
+
 Table traffic_table(const ComparisonRecord& record) {
   const Recommendations& all = record.recommendations;
   std::vector<TrafficPart> parts(std::begin(kTrafficParts), std::end(kTrafficParts));

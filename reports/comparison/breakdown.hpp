@@ -1,7 +1,9 @@
-// Tables that take a recommendation apart: by incident, and by what the bytes were for.
+// Tables that take a recommendation apart: by incident, and by what the bytes and the time were
+// for.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "reports/comparison/comparison.hpp"
 #include "reports/terminal/page.hpp"
@@ -31,5 +33,11 @@ namespace rejoin::reports {
 // Empty unless the ledger could not see all values.
 [[nodiscard]] std::string ledger_caveat(const ComparisonRecord& record);
 [[nodiscard]] Table traffic_table(const ComparisonRecord& record);
+
+// It has no row for a candidate that did not recover.
+[[nodiscard]] Table time_table(const ComparisonRecord& record);
+[[nodiscard]] std::string time_title(const ComparisonRecord& record);
+// These say which parts of that time could not be observed.
+[[nodiscard]] std::vector<std::string> time_caveats(const ComparisonRecord& record);
 
 }  // namespace rejoin::reports

@@ -7,8 +7,6 @@
 
 namespace rejoin::reports {
 
-namespace {
-
 const ComparedRun& typical_run(const ComparisonRecord& record, const RankedCandidate& result) {
   const auto runs = runs_of(record, result.strategy, result.cell);
   const auto run = std::ranges::find_if(runs, [&](const ComparedRun& each) {
@@ -16,8 +14,6 @@ const ComparedRun& typical_run(const ComparisonRecord& record, const RankedCandi
   });
   return run == runs.end() ? runs.front() : *run;
 }
-
-}  // namespace
 
 std::optional<std::int64_t> ranked_value(const ComparedRun& run, const std::string& metric) {
   static_assert(kNever == Duration::max().count());
@@ -93,6 +89,54 @@ std::optional<Ledger> ledger_of(const ComparisonRecord& record, const RankedCand
   return sum.scaled_to(sum.total() / std::ssize(candidate.parts()));
 }
 
+const TimeSplit* time_split_of(const ComparedRun& run, const std::string& metric) {
+  if (const auto worst = run.worst_phase.find(metric); worst != run.worst_phase.end()) {
+    const std::optional<TimeSplit>& split = worst->second.split;
+    return split ? &*split : nullptr;
+  }
+  const auto found = run.time_splits.find(metric);
+  return found == run.time_splits.end() ? nullptr : &found->second;
+}
+
+std::string split_metric(const Goal& goal) {
+  if (is_repair_time(goal.minimize)) return goal.minimize;
+  for (const Requirement& each : goal.require) {
+    if (!each.is_default && is_repair_time(each.metric)) return each.metric;
+  }
+  return "converged_after_ns";
+}
+
+std::optional<TimeSplit> typical_split(const ComparisonRecord& record,
+                                       const RankedCandidate& candidate) {
+  TimeSplit sum;
+  for (const RankedCandidate& part : candidate.parts()) {
+    const TimeSplit* const split =
+        time_split_of(typical_run(record, part), split_metric(record.goal));
+    if (split == nullptr) return std::nullopt;
+    for (const TimePart& each : kTimeParts) sum.*each.time += split->*each.time;
+    sum.has_detection = sum.has_detection && split->has_detection;
+  }
+  const Duration total = sum.total() / std::ssize(candidate.parts());
+  sum.detection /= std::ssize(candidate.parts());
+  sum.transfer /= std::ssize(candidate.parts());
+  sum.waiting = total - sum.detection - sum.transfer;
+  return sum;
+}
+
+std::vector<const TimePart*> slow_parts(const TimeSplit& own, const TimeSplit* rival,
+                                        Duration gap) {
+  const auto excess = [&](const TimePart* part) {
+    return own.*part->time - (rival == nullptr ? Duration() : rival->*part->time);
+  };
+  std::vector<const TimePart*> out;
+  for (const TimePart& part : kTimeParts) {
+    if (excess(&part) > Duration() && excess(&part) >= std::max(gap / 4, own.total() / 20))
+      out.push_back(&part);
+  }
+  std::ranges::stable_sort(out, std::greater(), excess);
+  return out;
+}
+
 const ComparedRun& witness_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
   const Defeat defeat = candidate.defeat.value_or(Defeat{});
   const ComparedRun* const full =
@@ -121,7 +165,7 @@ bool waits_for_pass(const Defeat& defeat, const ComparedRun& witness) {
     return true;
   const CostDetails& details = witness.details;
   return leaves_keys_behind(defeat, witness) && witness.late_period != Duration::zero() &&
-         (details.undeleted_keys == 0 || details.dropped_tombstones.empty());
+         (details.undeleted_keys == 0 || !witness.has_collected_tombstones);
 }
 
 bool leaves_keys_behind(const Defeat& defeat, const ComparedRun& witness) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "reports/comparison/comparison.hpp"
 
@@ -19,6 +20,9 @@ namespace rejoin::reports {
 // None if one of them is, and kNever likewise.
 [[nodiscard]] std::optional<std::int64_t> mean_of(const MetricValues& values);
 
+// Returns the run with the median cost. `result` is that of one incident.
+[[nodiscard]] const ComparedRun& typical_run(const ComparisonRecord& record,
+                                             const RankedCandidate& result);
 // In the run with the median cost. None if it was not measured.
 [[nodiscard]] std::optional<std::int64_t> typical_value(const ComparisonRecord& record,
                                                         const RankedCandidate& candidate,
@@ -35,6 +39,17 @@ namespace rejoin::reports {
 // Its total is the typical value of that metric. None for an external system.
 [[nodiscard]] std::optional<Ledger> ledger_of(const ComparisonRecord& record,
                                               const RankedCandidate& candidate);
+
+// Its total is the ranked value of the metric. Null if that was not split.
+[[nodiscard]] const TimeSplit* time_split_of(const ComparedRun& run, const std::string& metric);
+// The time that reports split: the one that the goal minimizes or limits, or else convergence.
+[[nodiscard]] std::string split_metric(const Goal& goal);
+[[nodiscard]] std::optional<TimeSplit> typical_split(const ComparisonRecord& record,
+                                                     const RankedCandidate& candidate);
+// Returns the parts in which `own` exceeds `rival`, which may be null, by at least a quarter of the
+// gap. The largest excess comes first.
+[[nodiscard]] std::vector<const TimePart*> slow_parts(const TimeSplit& own, const TimeSplit* rival,
+                                                      Duration gap);
 
 // The run that shows its defeat.
 [[nodiscard]] const ComparedRun& witness_of(const ComparisonRecord& record,

@@ -34,6 +34,14 @@ std::string comparison_csv(const ComparisonRecord& record) {
   const bool has_omissions = std::ranges::any_of(
       record.runs, [](const ComparedRun& run) { return !omission_codes(run.requests).empty(); });
   if (has_omissions) csv.field("not_exercised");
+  std::set<std::string> split_metrics;
+  for (const ComparedRun& run : record.runs) {
+    for (const auto& [metric, split] : run.time_splits) split_metrics.insert(metric);
+  }
+  for (const std::string& metric : split_metrics) {
+    for (const TimePart& part : kTimeParts)
+      csv.field(metric.substr(0, metric.find('_') + 1) + part.name + "_ns");
+  }
   csv.end_row();
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     for (const auto& [cell, seed, run] : positions_of(record, s)) {
@@ -46,6 +54,14 @@ std::string comparison_csv(const ComparisonRecord& record) {
       if (record.scale > 1) csv.field(std::uint64_t{record.scale});
       if (!record.stopped.empty()) csv.field(record.stopped);
       if (has_omissions) csv.field(omission_codes(run.requests));
+      for (const std::string& metric : split_metrics) {
+        const auto split = run.time_splits.find(metric);
+        for (const TimePart& part : kTimeParts) {
+          const bool is_known = split != run.time_splits.end() &&
+                                (split->second.has_detection || part.time != &TimeSplit::detection);
+          csv.field(is_known ? std::to_string((split->second.*part.time).count()) : "");
+        }
+      }
       csv.end_row();
     }
   }

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <utility>
 
-#include "model/params.hpp"
+#include "model/listing.hpp"
 #include "model/records/metrics.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
+#include "reports/comparison/reruns.hpp"
 #include "reports/comparison/words.hpp"
 
 namespace rejoin::reports {
@@ -94,20 +96,57 @@ bool only_deletes_are_undone(const ComparedRun& run) {
          run.details.undeleted_keys == run.details.unrepaired_keys;
 }
 
-std::string of_undone_deletes(const ComparedRun& run) {
-  const std::string& tombstones = run.details.dropped_tombstones;
-  return "deleted keys come back" + (tombstones.empty() ? "" : ": " + tombstones);
+// Names the parts of a recovery that make it too long. `rival` is the winner's, or null.
+std::string longest_parts(TimeSplit own, std::optional<TimeSplit> rival, Duration gap) {
+  // Only the sum of detection and waiting can be compared with an external system.
+  const bool has_detection = own.has_detection && (!rival || rival->has_detection);
+  if (!has_detection) {
+    own.waiting += std::exchange(own.detection, {});
+    if (rival) rival->waiting += std::exchange(rival->detection, {});
+  }
+  const auto text = [](Duration time) { return value_text("converged_after_ns", time.count()); };
+  return join(slow_parts(own, rival ? &*rival : nullptr, gap), ", and ", [&](const TimePart* part) {
+    const bool is_sum = !has_detection && part->time == &TimeSplit::waiting;
+    return (is_sum ? "detection and waiting take " : std::string(part->name) + " takes ") +
+           text(own.*part->time) + (rival ? " against " + text((*rival).*part->time) : "");
+  });
 }
 
-std::string of_late_repair(const Defeat& defeat, const ComparedRun& run) {
-  if (!run.details.dropped_hints.empty()) return run.details.dropped_hints;
-  if (defeat.kind != Defeat::Kind::never)
-    return run.details.is_repaired_by_pass ? "the repair waits for a periodic pass" : "";
-  if (waits_for_pass(defeat, run))
-    return "its periodic passes are " + to_text(ParamValue(run.late_period)) +
-           " apart, so the next comes too late";
-  if (only_deletes_are_undone(run)) return of_undone_deletes(run);
-  return metric_of(run, "repair_bytes") == 0 ? "no repair ran" : "";
+// Returns the part of a cause that needs no rerun, and so names no setting.
+std::string measured_cause(const ComparisonRecord& record, const RankedCandidate& candidate,
+                           const RankedCandidate* best) {
+  const Defeat defeat = candidate.defeat.value_or(Defeat{});
+  const bool is_dearer = defeat.kind == Defeat::Kind::cost && !record.goal.maximizes;
+  const bool is_above = defeat.kind == Defeat::Kind::above_limit;
+  if (defeat.subject == ledger_metric(record) && (is_dearer || is_above))
+    return largest_part(record, candidate, best);
+  if (is_dearer) {
+    if (!is_repair_time(defeat.subject) || defeat.is_at_full_size || best == nullptr) return {};
+    const auto own = typical_split(record, candidate);
+    const auto rival = typical_split(record, *best);
+    return own && rival ? longest_parts(*own, rival, own->total() - rival->total()) : "";
+  }
+  const ComparedRun& run = witness_of(record, candidate);
+  if (is_above && defeat.subject == "failed_operations" &&
+      ranked_value(run, defeat.subject) > metric_of(run, defeat.subject))
+    return "this includes those that waited behind a failing one";
+  if (const std::string flag = phase_flag(defeat, run); !flag.empty()) {
+    return fmt::format(
+        "if a periodic pass begins just before the fault ends, the {} too late; see{}",
+        defeat.kind == Defeat::Kind::never ? "next comes" : "repair ends", flag);
+  }
+  if (const TimeSplit* const split = time_split_of(run, defeat.subject);
+      is_above && split != nullptr) {
+    const std::string parts = longest_parts(*split, std::nullopt, split->total());
+    // The defeat gives the worst seed, and this is the first that misses the limit.
+    return split->total().count() == defeat.value
+               ? parts
+               : fmt::format("in seed {}, {}", record.first_seed + defeat.witness, parts);
+  }
+  const bool is_loss = is_above && defeat.subject == "lost_writes";
+  if (!is_loss && !leaves_keys_behind(defeat, run)) return {};
+  if (only_deletes_are_undone(run)) return "deleted keys come back";
+  return !is_loss && metric_of(run, "repair_bytes") == 0 ? "no repair ran" : "";
 }
 
 }  // namespace
@@ -125,31 +164,10 @@ std::string defeat_words(const Goal& goal, const RankedCandidate& candidate) {
 std::string defeat_cause(const ComparisonRecord& record, const Recommendation& condition,
                          const RankedCandidate& candidate) {
   if (!candidate.defeat) return {};
-  const Defeat& defeat = *candidate.defeat;
-  const bool is_dearer = defeat.kind == Defeat::Kind::cost && !record.goal.maximizes;
-  const bool is_above = defeat.kind == Defeat::Kind::above_limit;
-  if (defeat.subject == ledger_metric(record) && (is_dearer || is_above))
-    return defeats::largest_part(record, candidate, condition.best());
-  const ComparedRun& run = witness_of(record, candidate);
-  if (is_above && defeat.subject == "lost_writes" && defeats::only_deletes_are_undone(run))
-    return defeats::of_undone_deletes(run);
-  if (is_above && defeat.subject == "failed_operations" &&
-      ranked_value(run, defeat.subject) > metric_of(run, defeat.subject))
-    return "this includes those that waited behind a failing one";
-  if (const std::string flag = phase_flag(defeat, run); !flag.empty() && !is_dearer) {
-    return fmt::format(
-        "if a periodic pass begins just before the fault ends, the {} too late; see{}",
-        defeat.kind == Defeat::Kind::never ? "next comes" : "repair ends", flag);
-  }
-  if (!is_repair_time(defeat.subject)) return {};
-  std::string late = defeats::of_late_repair(defeat, run);
-  // A narrow defeat is not due to a different way of repairing.
-  const RankedCandidate* const best = condition.best();
-  const bool is_slow = (is_above || is_dearer) && best != nullptr &&
-                       defeat.value / 2 > typical_value(record, *best, defeat.subject);
-  const Ledger own = ledger_of(record, candidate).value_or(Ledger{});
-  if (!late.empty() || !is_slow || own.needless <= own.needed) return late;
-  return "most of the data that it sends is not needed";
+  std::string out = defeats::measured_cause(record, candidate, condition.best());
+  if (const std::string settings = bottleneck_words(record, candidate); !settings.empty())
+    append_item(out, settings, out.find(';') == std::string::npos ? ": " : "; ");
+  return out;
 }
 
 std::string defeat_evidence(const ComparisonRecord& record, const RankedCandidate& candidate) {
@@ -193,7 +211,11 @@ std::string harm_words(const ComparisonRecord& record, const RankedCandidate& re
   if (run.end == RunEnd::unknown) return "undecided";
   if (defeat.kind == Defeat::Kind::spared_fault) return "spared " + defeat.subject;
   if (defeat.kind == Defeat::Kind::spared_load) return fmt::format("{}% of the rate", defeat.value);
-  if (waits_for_pass(defeat, run)) return "next pass too late";
+  const auto is_about_passes = [](const Bottleneck* each) { return each->is_about_passes; };
+  if (waits_for_pass(defeat, run) &&
+      (!phase_flag(defeat, run).empty() ||
+       std::ranges::any_of(bottlenecks_of(record, result), is_about_passes)))
+    return "next pass too late";
   if (is_above && defeat.subject == "failed_operations")
     return count(defeat.value, "operation") + " not served";
   if (is_loss || leaves_keys_behind(defeat, run)) {

@@ -9,7 +9,8 @@ namespace rejoin::reports {
 
 // The rule by which it loses: `does not converge`. Empty for a winner.
 [[nodiscard]] std::string defeat_words(const Goal& goal, const RankedCandidate& candidate);
-// The behaviour behind that: `hints are kept for 3h; the outage is 6h`. Empty if none is known.
+// The measurements behind that, and the settings that reruns have confirmed: `transfer takes 38s
+// against 7s: fetch.throttle=1MB throttles the repair`. Empty if neither is known.
 [[nodiscard]] std::string defeat_cause(const ComparisonRecord& record,
                                        const Recommendation& condition,
                                        const RankedCandidate& candidate);

@@ -15,6 +15,8 @@
 #include "reports/comparison/defeats.hpp"
 #include "reports/comparison/omissions.hpp"
 #include "reports/comparison/parts.hpp"
+#include "reports/comparison/reasons_json.hpp"
+#include "reports/comparison/reruns.hpp"
 #include "reports/comparison/words.hpp"
 #include "reports/run/units.hpp"
 #include "reports/scope.hpp"
@@ -102,6 +104,7 @@ Json run_json(const ComparisonRecord& record, std::size_t strategy, const RunPos
           {"halted", at.run.details.halted},
           {"stale_copies", array_of(at.run.lags, lag)},
           {"metrics", object_of(at.run.metrics, number)},
+          {"times", object_of(at.run.time_splits, time_json)},
           {"command", command_of(record, strategy, at.cell, at.seed)}};
 }
 
@@ -269,6 +272,7 @@ Json incidents_json(const ComparisonRecord& record, const Recommendation& condit
                    {"evidence", defeat_evidence(record, each)},
                    {"cost", number(each.cost)},
                    {"ledger", ledger_json(ledger_of(record, each))},
+                   {"time", time_json(typical_split(record, each))},
                    {"command", command_of(record, each.strategy, each.cell, seed) + phase}});
   }
   return out;
@@ -306,6 +310,9 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"cause", cause_of(record, condition, each)},
                 {"evidence", defeat_evidence(record, each)},
                 {"ledger", ledger_json(ledger_of(record, each))},
+                {"time", time_json(typical_split(record, each))},
+                {"bottlenecks", bottlenecks_json(record, each)},
+                {"rematch", rematch_json(record, each)},
                 {"incidents", incidents_json(record, condition, each)},
                 {"settings", settings_json(record, each)},
                 {"worst", worst_values_json(record, each)},
@@ -395,8 +402,8 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
   if (std::string caveat = ledger_caveat(record); !caveat.empty())
     warnings.push_back(std::move(caveat));
   std::vector<std::string> reasons = settings_sentences(record);
-  for (const auto& more :
-       {loser_sentences(record), hazard_sentences(record), assumption_sentences(record)})
+  for (const auto& more : {loser_sentences(record), rematch_sentences(record),
+                           hazard_sentences(record), assumption_sentences(record)})
     reasons.insert(reasons.end(), more.begin(), more.end());
   return {{"goal", goal_sentence(record.goal)},
           {"answer", advice_sentence(record)},
@@ -415,6 +422,8 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
           {"metric", record.goal.minimize},
           {"matrix_caption", matrix_caption(record)},
           {"ledger_title", ledger_title(record)},
+          {"time_title", time_title(record)},
+          {"time_caveats", time_caveats(record)},
           {"whys", why_sentences(record, /*once=*/false)},
           {"warnings", warnings},
           {"traffic", page_traffic(record)},
@@ -468,6 +477,9 @@ std::string comparison_json(const ComparisonRecord& record, const Analysis& anal
   out["scale"] = record.scale;
   out["goal"] = all.conditions.empty() ? Json() : docs::goal_json(record.goal);
   out["ledger_metric"] = ledger_metric(record);
+  out["time_metric"] = split_metric(record.goal);
+  out["reruns"] = {{"runs", record.reruns.runs},
+                   {"skipped_candidates", record.reruns.skipped_candidates}};
   out["unmeasured"] = unmeasured_sentences(record);
   out["recommendations"] = docs::recommendations_json(record, all);
   out["caveats"] = docs::caveats_json(record);

@@ -9,6 +9,7 @@
 #include "reports/comparison/advice/caveats.hpp"
 #include "reports/comparison/advice/settings.hpp"
 #include "reports/comparison/breakdown.hpp"
+#include "reports/comparison/reruns.hpp"
 #include "reports/terminal/spark.hpp"
 
 namespace rejoin::reports {
@@ -110,6 +111,7 @@ struct ComparisonSections {
       note(std::move(sentence), Paint::plain);
     if (all.scale > 1) note(costs_sentence(all), Paint::plain);
     for (std::string& sentence : loser_sentences(record)) note(std::move(sentence), Paint::plain);
+    for (std::string& sentence : rematch_sentences(record)) note(std::move(sentence), Paint::plain);
     for (std::string& sentence : why_sentences(record, /*once=*/false))
       note(std::move(sentence), Paint::plain);
     warn(advice_warnings(record));
@@ -121,6 +123,14 @@ struct ComparisonSections {
       add(ledger_title(record), std::move(ledger));
       if (std::string caveat = ledger_caveat(record); !caveat.empty())
         note(std::move(caveat), Paint::warn);
+    }
+    if (Table times = time_table(record); !times.rows.empty() || !time_caveats(record).empty()) {
+      add(time_title(record), std::move(times));
+      for (std::string& each : time_caveats(record)) note(std::move(each), Paint::dim);
+    }
+    if (const std::string cost = reruns_sentence(record); !cost.empty()) {
+      add("Reruns", bottlenecks_table(record));
+      note(cost, Paint::dim);
     }
     if (!record.goal.is_asked) return;
     add("Candidates", candidates_table(record, analysis, all.conditions));

@@ -14,6 +14,7 @@
 #include "reports/comparison/advice/settings.hpp"
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/omissions.hpp"
+#include "reports/comparison/reruns.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/terminal/screen.hpp"
 
@@ -138,6 +139,7 @@ class ComparisonText {
     const std::vector<std::string> losers = loser_sentences(record_);
     if (!losers.empty()) page_.blank();
     say_some(losers, Paint::plain, detail_ / 2);
+    say_whole(rematch_sentences(record_, /*only_wins=*/true), 1, Paint::plain);
     caveats();
   }
 
@@ -168,6 +170,7 @@ class ComparisonText {
     for (std::string& each : loser_sentences(record_)) sentences.push_back(std::move(each));
     if (!sentences.empty()) page_.blank();
     for (const std::string& sentence : sentences) page_.paragraph(sentence, 0, 2);
+    say_whole(rematch_sentences(record_), is_matrix ? 1 : 2, Paint::plain);
     caveats();
     // A matrix has too many causes for one screen. That of the closest candidate comes first.
     if (is_matrix && std::ranges::all_of(all.conditions, &Recommendation::best)) return;

@@ -115,7 +115,7 @@ class StoreRun final : public RunningSystem {
 
   void on_repair_sent(Address from, Address to, ByteView frame, const Tag& tag,
                       std::uint64_t bytes) override {
-    if (costs_) costs_->ledger().on_sent(from, to, frame, tag, bytes);
+    if (costs_) costs_->on_repair_sent(from, to, frame, tag, bytes);
     if (!run().checked.contains(fact_index<fact::RepairSent>())) return;
     auto [sender, facts] = RepairLedger(run().view).facts_of(from, to, frame, bytes);
     for (fact::RepairSent& each : facts) run().report(run().now(), sender, std::move(each));

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
 #include "model/listing.hpp"
 #include "model/params.hpp"
@@ -16,6 +17,7 @@
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/compare/command.hpp"
+#include "sim/app/compare/forecast.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/baselines.hpp"
 #include "sim/app/outputs/outputs.hpp"
@@ -26,6 +28,7 @@
 #include "sim/explore/compare/mixed.hpp"
 #include "sim/explore/compare/race.hpp"
 #include "sim/explore/compare/ranking.hpp"
+#include "sim/explore/compare/reasons/bottlenecks.hpp"
 
 namespace rejoin::app::compare_command {
 namespace {
@@ -121,14 +124,21 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
                                     RunSources& sources) {
   constexpr double kSaveEverySeconds = 10;
   ComparisonRecord& record = plan.record;
-  print_error(plan.forecast);
+  Forecast forecast(plan, command);
+  print_error(forecast.first_note());
   sim::FinishedRuns finished;
   sources.resume(finished);
   sim::CompareOptions options = options_of(plan, command);
   options.finished = &finished;
+  options.on_timed = std::bind_front(&Forecast::on_timed, &forecast);
   ProgressLine progress;
   options.on_progress = [&, saved = progress_seconds()](const sim::CompareProgress& now) mutable {
+    if (const std::string note = forecast.next_note(); !note.empty()) {
+      progress.clear();
+      print_error(note);
+    }
     const std::string doing = now.is_full_size  ? "runs at full size"
+                              : now.has_changes ? "reruns with other settings"
                               : now.has_hazards ? "runs of hazards"
                               : record.is_raced ? fmt::format("runs of round {}", now.round)
                                                 : "runs";
@@ -142,6 +152,13 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
     if (!is_ranked) {
       enter_runs(so_far, record);
       std::vector<sim::CompareTask> tasks = next_ranking_tasks(plan);
+      forecast.on_ranked(finished);
+      if (tasks.empty() && command.may_rerun) {
+        sim::BottleneckSearch search =
+            sim::find_bottlenecks(record, plan.scenarios, finished, plan.size.has_long_runs());
+        record.reruns = std::move(search.found);
+        tasks = std::move(search.tasks);
+      }
       if (!tasks.empty() || !command.runs_hazards) return tasks;
       is_ranked = true;
     }
@@ -285,6 +302,9 @@ Flags declare_flags() {
                  {"--no-hazards", "",
                   "Do not test the winner against the standard hazards, with more data, or without "
                   "tombstones"},
+                 {"--no-reruns", "",
+                  "Do not rerun the losers with other settings; their reasons then name no "
+                  "setting"},
                  {"--restart", "", "Run everything again instead of resuming"}}) +
          Flags{Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}
                    .completed_by(complete_files)
@@ -417,13 +437,14 @@ Action read_flags(Args& args) {
                             !command.baseline.empty() || !command.save_baseline.empty();
   command.may_confirm = !args.has("--no-confirm");
   command.runs_hazards = !args.has("--no-hazards");
+  command.may_rerun = !args.has("--no-reruns");
   command.restart = args.has("--restart");
   command.spread = read_spread(args, command.jobs);
   command.chunk = args.text("--chunk");
   if (!command.chunk.empty()) {
     args.forbid(
         {"--on", "--restart", "--format", "--out", "--open", "--baseline", "--save-baseline",
-         "--reference", "--metrics", "--verbose", "--no-confirm", "--no-hazards"},
+         "--reference", "--metrics", "--verbose", "--no-confirm", "--no-hazards", "--no-reruns"},
         "cannot be combined with --chunk, which only writes runs");
   }
   return [command] { return execute(command); };

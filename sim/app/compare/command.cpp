@@ -5,7 +5,6 @@
 
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
-#include "sim/app/compare/forecast.hpp"
 #include "sim/app/compare/identity.hpp"
 #include "sim/app/memory.hpp"
 
@@ -47,7 +46,8 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
   const auto size = sim::planning::choose_size(*plan, {.jobs = command.jobs,
                                                        .machine = memory_limit(),
                                                        .worker = memory_limit(true),
-                                                       .may_confirm = command.may_confirm});
+                                                       .may_confirm = command.may_confirm,
+                                                       .may_rerun = command.may_rerun});
   if (!size) return tl::unexpected(size.error());
   const ScenarioIdentity identity = identity_of({plan->base.file, plan->base.scenario},
                                                 plan->incidents, command.selection.overrides);
@@ -57,8 +57,7 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
   return ComparisonPlan{.record = std::move(plan->record),
                         .identity = identity,
                         .scenarios = std::move(plan->scenarios),
-                        .size = *size,
-                        .forecast = forecast_of(*size, command.spread.has_value())};
+                        .size = *size};
 }
 
 }  // namespace rejoin::app::compare_command

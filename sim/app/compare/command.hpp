@@ -22,6 +22,7 @@ struct CompareCommand : sim::planning::CompareRequest {
   bool verbose = false;
   bool may_confirm = true;  // scaled winners, at full size
   bool runs_hazards = true;
+  bool may_rerun = true;           // losers, with other settings
   bool restart = false;            // instead of resuming
   std::optional<Spread> spread{};  // none: the runs are made on this machine
   std::string chunk{};             // the file for the runs of one chunk; empty: a whole comparison
@@ -35,7 +36,6 @@ struct ComparisonPlan {
   ScenarioIdentity identity;
   sim::planning::Scenarios scenarios{};
   sim::ComparisonSize size{};
-  std::string forecast{};  // a line on time and memory for standard error; empty if it is quick
 };
 // Prints the notes and warnings of the plan. The error is text for standard error.
 [[nodiscard]] tl::expected<ComparisonPlan, std::string> plan_comparison(

@@ -28,7 +28,8 @@ bool Costs::are_needed_by(const Schedule& schedule) {
 }
 
 FactSet Costs::interests() const {
-  return fact_set<fact::RecordWritten, fact::RecordRemoved, fact::OperationReturned,
+  return RecoveryPhases::interests() |
+         fact_set<fact::RecordWritten, fact::RecordRemoved, fact::OperationReturned,
                   fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::FaultEnded,
                   fact::StoreRecovered, fact::PartitionDropped, fact::MembersApplied,
                   fact::MapApplied, fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed,
@@ -40,11 +41,30 @@ void Costs::on_injected(const Step& step, const std::string& /*says*/, const Inj
   const MonotonicTime now = run_.kernel.now();
   if (is_steady_) end_steady_state();
   const FaultTraits fault = traits_of(step);
-  if (fault.is_outage && !fault.ended_by_start) causes_.on_outage(now, step.label);
   has_only_crashes_ = has_only_crashes_ && (fault.ended_by_start || fault.starts);
   // Any fault may lead to a removal, and so to a repair.
   begin_repair(now, fault.heals);
-  if (fault.heals) look_at_all(now);
+  if (!fault.heals) return;
+  phases_.on_fault_ended();
+  look_at_all(now);
+}
+
+void Costs::on_repair_sent(Address from, Address to, ByteView frame, const Tag& tag,
+                           std::uint64_t bytes) {
+  const auto records = [this] { return ledger_.sums().needed + ledger_.sums().needless; };
+  const std::int64_t before = records();
+  ledger_.on_sent(from, to, frame, tag, bytes);
+  const bool has_records = records() != before;
+  if (!has_records && tag.attempt == 0) return;
+  phases_.on_sent(run_.kernel.now(), {.from = ledger_.node_at(from),
+                                      .to = ledger_.node_at(to),
+                                      .has_records = has_records,
+                                      .is_retry = tag.attempt != 0});
+}
+
+Costs::Period Costs::longest_repair() const {
+  const Period last{outage_ended_, caught_up_ - outage_ended_};
+  return last.length > longest_repair_.length ? last : longest_repair_;
 }
 
 void Costs::in_steady_state(MonotonicTime at, const Fact& fact) {
@@ -68,7 +88,7 @@ void Costs::end_steady_state() {
 void Costs::begin_repair(MonotonicTime at, bool ends_fault) {
   if (edges_.empty() || edges_.back().at != at) edges_.push_back({.at = at});
   if (is_repairing() && (has_only_crashes_ || !ends_fault)) return;
-  if (!is_repairing()) longest_repair_ = std::max(longest_repair_, caught_up_ - outage_ended_);
+  if (!is_repairing()) longest_repair_ = longest_repair();
   outage_ended_ = at;
   has_traffic_ = false;
 }
@@ -123,7 +143,11 @@ void Costs::look_at_key(MonotonicTime at, const Key& key, bool is_acknowledged) 
 void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   const World& world = run_.world;
   if (source.twin) return;
-  causes_.absorb(at, source, fact);
+  causes_.absorb(source, fact);
+  phases_.on_fact(at, source.node, fact);
+  if (is_any<fact::FullCopyBegun, fact::HintStored, fact::MemberAdded, fact::MemberUpdated,
+             fact::MemberRemoved>(fact))
+    return;
   if (is_steady_) {
     // A pass may still be under way when the first fault comes.
     const auto* const started = std::get_if<fact::RepairStarted>(&fact);
@@ -172,9 +196,7 @@ void Costs::on_repair_write(MonotonicTime at, NodeId node, const Key& key) {
 
 void Costs::look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add) {
   if (run_.world.copy_of(node, history) == Copy::current) {
-    if (behind_.erase({history.number, node}) == 0) return;
-    caught_up_ = at;
-    is_repaired_by_pass_ = is_in_pass(node, history.partition);
+    if (behind_.erase({history.number, node}) != 0) caught_up_ = at;
   } else if (may_add) {
     behind_.emplace(history.number, node);
   }
@@ -218,7 +240,6 @@ void Costs::count_unrepaired(CostDetails& details) const {
     if (history->writes[history->newest.back()].kind == OperationKind::remove)
       details.undeleted_keys += run_.schedule.node.sync.scale;
   }
-  details.is_repaired_by_pass = is_repaired_by_pass_;
 }
 
 bool Costs::has_stale_copies() const {
@@ -279,13 +300,12 @@ void Costs::add_to(RunRecord& record) {
   count_copies(record.cost_details);
   record.cost_details.fault_edges = edges_;
   stalls_.add_to(record.cost_details);
-  causes_.add_to(record.cost_details, run_.schedule.node);
+  record.cost_details.halted = causes_.halted;
 
-  const Duration longest = std::max(longest_repair_, caught_up_ - outage_ended_);
   const bool is_fully_redundant =
       behind_.empty() && record.cost_details.copies_left == record.cost_details.copies_wanted;
   record.metrics["redundant_after_ns"] =
-      is_fully_redundant ? std::optional(longest.count()) : std::nullopt;
+      is_fully_redundant ? std::optional(longest_repair().length.count()) : std::nullopt;
   // A repair may be too short to meet an operation. Without any traffic, nothing is known.
   latencies_.report("repair_latency_p99_ns", 99, record.metrics, record.cost_details);
   if (has_traffic_ && latencies_.empty()) set("repair_latency_p99_ns", 0);

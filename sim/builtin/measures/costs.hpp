@@ -15,6 +15,7 @@
 #include "protocols/node/storage_use.hpp"
 #include "sim/builtin/measures/client_stalls.hpp"
 #include "sim/builtin/measures/day_traffic.hpp"
+#include "sim/builtin/measures/recovery_phases.hpp"
 #include "sim/builtin/measures/repair_causes.hpp"
 #include "sim/builtin/measures/repair_ledger.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
@@ -25,8 +26,16 @@ namespace rejoin::sim {
 
 class Costs final : public RunObserver {
  public:
+  struct Period {
+    MonotonicTime from{};
+    Duration length{};
+  };
+
   Costs(const RunView& run, const StorageUse& storage)
-      : run_(run), storage_(storage), upkeep_(run.schedule.node) {}
+      : run_(run),
+        storage_(storage),
+        upkeep_(run.schedule.node),
+        phases_(run.schedule.node.sync.fetch_timeout) {}
 
   // Whether a run of the schedule measures them without being asked.
   [[nodiscard]] static bool are_needed_by(const Schedule& schedule);
@@ -38,10 +47,17 @@ class Costs final : public RunObserver {
   void on_drained(const Step& step, MonotonicTime /*last_invoked*/) override {
     on_workload(step, -1);
   }
+  // `bytes` is the size of the message at full scale.
+  void on_repair_sent(Address from, Address to, ByteView frame, const Tag& tag,
+                      std::uint64_t bytes);
   void add_to(RunRecord& record);
   // After the metrics of a scaled run have been scaled up.
   void add_totals(RunRecord& record);
-  [[nodiscard]] RepairLedger& ledger() { return ledger_; }
+  [[nodiscard]] const RepairLedger& ledger() const { return ledger_; }
+  [[nodiscard]] const RecoveryPhases& phases() const { return phases_; }
+  [[nodiscard]] const RepairCauses& causes() const { return causes_; }
+  // The period that `redundant_after_ns` measures.
+  [[nodiscard]] Period longest_repair() const;
   // When the repair that is under way began. None if no copy is behind.
   [[nodiscard]] std::optional<MonotonicTime> repairing_since() const {
     return is_repairing() ? std::optional(outage_ended_) : std::nullopt;
@@ -70,13 +86,13 @@ class Costs final : public RunObserver {
   const RunView& run_;
   const StorageUse& storage_;
   Upkeep upkeep_;
+  RecoveryPhases phases_;
   DayTraffic day_;
   RepairCauses causes_;
   RepairLedger ledger_{run_};
   Ledger steady_;                                    // until the first fault
   std::uint64_t idle_polls_ = 0;                     // the bytes before the first workload
   std::set<std::pair<PartitionId, NodeId>> passes_;  // under way
-  bool is_repaired_by_pass_ = false;
   bool lacks_passes_ = false;
   bool is_replacing_ = false;  // a staged move is under way for a partition with a removed owner
   std::set<std::pair<NodeId, PartitionId>> catching_up_;
@@ -89,8 +105,8 @@ class Costs final : public RunObserver {
   std::uint64_t view_ = 0;                           // World::view, when all were looked at
   MonotonicTime outage_ended_{};
   MonotonicTime caught_up_{};
-  Duration longest_repair_{};  // of the earlier outages
-  Latencies latencies_;        // of operations that ended during a repair
+  Period longest_repair_{};  // of the earlier outages
+  Latencies latencies_;      // of operations that ended during a repair
   ClientStalls stalls_;
   std::vector<FaultEdge> edges_;
 };

@@ -25,9 +25,9 @@ class RepairLedger {
   // After a restart, the node may need a record again that it has been sent before.
   void on_started(NodeId node) { senders_.erase(node); }
   [[nodiscard]] const Ledger& sums() const { return sums_; }
+  [[nodiscard]] NodeId node_at(Address address) const;
 
  private:
-  [[nodiscard]] NodeId node_at(Address address) const;
   [[nodiscard]] bool lacks(NodeId node, const Key& key, RequestId write) const;
   // The message's records, at the size of the sample.
   [[nodiscard]] Ledger data_in(const Frame& frame, Address from, NodeId to);

@@ -16,7 +16,9 @@
 #include "sim/builtin/settings/promises.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/explore/compare/caveats/caveats.hpp"
+#include "sim/explore/compare/caveats/hazards.hpp"
 #include "sim/explore/compare/pass_price.hpp"
+#include "sim/explore/compare/reasons/measured_run.hpp"
 #include "sim/explore/compare/worst_phase.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/trial.hpp"
@@ -28,6 +30,12 @@
 namespace rejoin::sim {
 
 namespace {
+
+struct TimedRun {
+  ComparedRun run;
+  Duration time{};
+  REJOIN_FIELDS(run, time)
+};
 
 ComparedRun without_end(std::string why) {
   ComparedRun out;
@@ -55,13 +63,19 @@ ComparedRun explained_run(Schedule schedule, const std::string& invariant,
   if (!record.violations.empty()) add_causes(schedule, options, record);
   ComparedRun out;
   out.why = record.cause_of(invariant);
+  for (const CauseLink& link : record.cause_details[invariant].links)
+    out.cited_settings.insert(out.cited_settings.end(), link.settings.begin(), link.settings.end());
   return out;
 }
 
 ComparedRun run_of(const Scenario& scenario, const CompareTask& task,
                    const CompareOptions& options) {
   if (!task.variant.empty()) return variant_run(scenario, task, options);
-  auto schedule = draw_runnable(scenario, Variation::of_seed(task.seed));
+  std::vector<Override> changes;
+  for (const auto& [path, value] : task.changes) changes.push_back({path, value});
+  const auto changed = changes.empty() ? scenario : read_again(scenario, scenario.tree(), changes);
+  if (!changed) return without_end(changed.error().front().message);
+  auto schedule = draw_runnable(*changed, Variation::of_seed(task.seed));
   if (!schedule) return without_end(schedule.error());
   schedule->preload.scale = task.is_full_size ? 1 : options.scale;
   if (!task.explains.empty()) return explained_run(*schedule, task.explains, options.run);
@@ -97,7 +111,9 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
   out.seeds = 0;
   for (const CompareTask& task : asked) {
     const auto run = finished.find(task);
-    if (run == finished.end() || !task.explains.empty() || !task.variant.empty()) continue;
+    if (run == finished.end() || !task.explains.empty() || !task.variant.empty() ||
+        !task.changes.empty())
+      continue;
     if (task.is_full_size) {
       out.confirmations.push_back({task.strategy, task.cell, run->second});
       continue;
@@ -119,6 +135,7 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
         out.runs[(task.strategy * cells + task.cell) * out.seeds + task.seed - asked.front().seed];
     run.explained = task.explains;
     run.why = finished.at(task).why;
+    run.cited_settings = finished.at(task).cited_settings;
   }
 }
 
@@ -126,11 +143,9 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
 
 ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bool prices_passes,
                          const std::vector<std::string>& tolerated) {
-  // The ledger of `recovery_bytes` needs the values.
-  RunRecord record = schedule.limits.measure_repair ? traced_run(schedule, options)
-                                                    : checked_run(schedule, options);
-  if (prices_passes) price_passes(schedule, options, record);
   ComparedRun out;
+  RunRecord record = measured_run(schedule, options, out);
+  if (prices_passes) price_passes(schedule, options, record);
   const bool has_failed_command =
       std::ranges::count(record.diagnoses, unmet::kOperatorStep.code, &Diagnosis::code) != 0;
   out.end = record.verdict == Verdict::unbounded            ? RunEnd::unbounded
@@ -180,6 +195,8 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
     out.metrics = record.metrics;
     out.staleness = record.staleness;
     out.details = record.cost_details;
+  } else {
+    out.time_splits.clear();
   }
   for (const Transition& step : record.transitions) {
     StepLag& lag = out.lags.emplace_back();
@@ -201,12 +218,18 @@ bool run_tasks(const std::vector<std::vector<Scenario>>& scenarios,
   if (options.longest_run > 1s) limits.tasks_per_process = 1;
   Workers workers(limits, [&](ByteView number) {
     const CompareTask& task = tasks[decode<std::size_t>(number).value()];
-    return encode(run_of(scenarios[task.strategy][task.cell], task, options));
+    const auto began = std::chrono::steady_clock::now();
+    TimedRun out{.run = run_of(scenarios[task.strategy][task.cell], task, options)};
+    out.time = std::chrono::steady_clock::now() - began;
+    return encode(out);
   });
   std::size_t done = 0;
   const auto take = [&](const Workers::Answer& answer) {
-    finished[tasks[done++]] = answer.death ? without_end(trial_of(0, *answer.death).says)
-                                           : decode<ComparedRun>(answer.reply).value();
+    const CompareTask& task = tasks[done++];
+    TimedRun result = answer.death ? TimedRun{.run = without_end(trial_of(0, *answer.death).says)}
+                                   : decode<TimedRun>(answer.reply).value();
+    if (options.on_timed) options.on_timed(task, result.run, result.time);
+    finished[task] = std::move(result.run);
     return goes_on(done);
   };
   const auto make = [](std::uint64_t n) { return encode(n); };
@@ -238,7 +261,7 @@ Compared compare(const std::vector<std::vector<Scenario>>& scenarios,
       const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
       if (options.on_progress) {
         options.on_progress({done, tasks.size(), took.count(), round, tasks.front().is_full_size,
-                             !tasks.front().variant.empty()});
+                             !tasks.front().variant.empty(), !tasks.front().changes.empty()});
       }
       out.interrupted = out.interrupted || (options.interrupted && options.interrupted());
       return !out.interrupted;

@@ -34,8 +34,9 @@ struct CompareTask {
   std::string
       explains{};  // an invariant: the task repeats a run, only for the cause of its violation
   std::string variant{};  // a hazard or another change of the scenario (caveats/caveats.hpp)
+  std::map<std::string, std::string> changes{};  // settings of a rerun (reasons/bottlenecks.hpp)
   friend auto operator<=>(const CompareTask&, const CompareTask&) = default;
-  REJOIN_FIELDS(seed, cell, strategy, is_full_size, explains, variant)
+  REJOIN_FIELDS(seed, cell, strategy, is_full_size, explains, variant, changes)
 };
 using FinishedRuns = std::map<CompareTask, ComparedRun>;
 
@@ -54,6 +55,7 @@ struct CompareProgress {
   std::uint32_t round = 1;
   bool is_full_size = false;
   bool has_hazards = false;
+  bool has_changes = false;
 };
 
 // Called now and then, with the number of tasks that are done. False: stop.
@@ -65,6 +67,8 @@ struct CompareOptions {
   RunOptions run{};
   std::function<bool()> interrupted{};
   std::function<void(const CompareProgress&)> on_progress{};
+  // Receives the real time that each run on this machine took.
+  std::function<void(const CompareTask&, const ComparedRun&, Duration)> on_timed{};
   std::uint32_t scale = 1;  // of the runs that are not at full size
   std::uint32_t full_size_jobs = 1;
   Duration longest_run{};  // an estimate; a run that takes many times as long hangs

@@ -262,8 +262,12 @@ void require_same_faults(const ComparisonRecord& record, std::vector<RankedCandi
 }  // namespace
 }  // namespace qualification
 
+std::optional<Defeat> defeat_in(const Goal& goal, const ComparedRun& run) {
+  return qualification::disqualification(goal, {&run}, 0);
+}
+
 bool meets_goal(const Goal& goal, const ComparedRun& run) {
-  return !qualification::disqualification(goal, {&run}, 0);
+  return !defeat_in(goal, run);
 }
 
 bool is_defeated_before(const Goal& goal, const ComparedRun& run, std::size_t requirement) {

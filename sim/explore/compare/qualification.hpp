@@ -11,6 +11,8 @@ namespace rejoin::sim {
 // The candidates are those of one condition and incident. Each ends up `beaten` or `disqualified`.
 void qualify(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates);
 
+// Returns the rule by which this one run would disqualify its candidate, if there is one.
+[[nodiscard]] std::optional<Defeat> defeat_in(const Goal& goal, const ComparedRun& run);
 // Whether this one run would qualify its candidate.
 [[nodiscard]] bool meets_goal(const Goal& goal, const ComparedRun& run);
 

@@ -7,6 +7,7 @@
 #include "model/records/metrics.hpp"
 #include "sim/builtin/scaling/accuracy.hpp"
 #include "sim/builtin/settings/run_estimate.hpp"
+#include "sim/explore/compare/reasons/bottlenecks.hpp"
 #include "sim/system/long_run.hpp"
 
 namespace rejoin::sim {
@@ -105,6 +106,13 @@ void forecast(const Schedules& schedules, const ComparisonRecord& record,
   size.processor_time = record.is_raced
                             ? round.time / 100 * raced_percent
                             : round.time * static_cast<std::int64_t>(record.seeds_asked);
+  if (resources.may_rerun) {
+    // Each of a few losers tries a setting or two, and about every other one competes again.
+    const auto runs = std::ssize(schedules);
+    const auto losers = std::min(runs - runs / std::ssize(record.strategies),
+                                 static_cast<std::ptrdiff_t>(kSlowRerunCandidatesMax));
+    size.processor_time += round.time / runs * losers * 2;
+  }
   size.elapsed_time = size.processor_time / round.jobs;
   size.run_bytes = round.bytes;
   size.total_bytes = round.bytes * round.jobs;

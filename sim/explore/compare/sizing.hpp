@@ -17,6 +17,7 @@ struct Resources {
   MemoryLimit machine;
   MemoryLimit worker;
   bool may_confirm = true;
+  bool may_rerun = true;
 };
 
 struct ComparisonSize {
@@ -33,6 +34,8 @@ struct ComparisonSize {
   Duration elapsed_time{};
   std::uint64_t run_bytes = 0;
   std::uint64_t total_bytes = 0;
+
+  [[nodiscard]] bool has_long_runs() const { return longest_run > 1s; }
 };
 
 // `scenarios`: of each strategy its cells, which are valid apart from their size.

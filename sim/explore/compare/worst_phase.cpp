@@ -171,8 +171,10 @@ class Search {
     const ComparedRun other = compared_run(schedule_, options_);
     for (const Requirement& each : times_) {
       const auto value = reports::metric_of(other, each.metric);
-      if (value && value > reports::ranked_value(worst_, each.metric))
-        worst_.worst_phase[each.metric] = {*value, sync.pass_at, sync.pass_turn};
+      if (!value || value <= reports::ranked_value(worst_, each.metric)) continue;
+      const TimeSplit* const split = reports::time_split_of(other, each.metric);
+      worst_.worst_phase[each.metric] = {*value, sync.pass_at, sync.pass_turn,
+                                         split == nullptr ? std::nullopt : std::optional(*split)};
     }
     return sync.pass_at > 1ms && was_pass_useful(schedule_, other, edge);
   }

@@ -1,7 +1,10 @@
 #include "sim/run/causes/values/recovery_ledger.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
+#include <vector>
 
 #include "model/records/value_trace.hpp"
 #include "sim/run/causes/values/visibility.hpp"
@@ -57,6 +60,42 @@ void add_recovery_ledger(RunRecord& record, const std::map<RequestId, MonotonicT
   }
   details.ledgers[kRecoveryBytes] = recovery_ledger_of(values, *total->second);
   details.has_hidden_values = !visibility.is_on_network || visibility.has_unseen_transfers;
+}
+
+std::optional<Duration> recovery_transfer_time(const RunRecord& record) {
+  using Kind = ValueEvent::Kind;
+  constexpr Duration kPauseMin = 1s;
+  if (record.values == nullptr) return std::nullopt;
+  const why::Visibility visibility = why::visibility_of(record);
+  if (!visibility.is_on_network || visibility.has_unseen_transfers) return std::nullopt;
+  const MonotonicTime from = record.cost_details.recovery_from;
+  const MonotonicTime until = record.cost_details.recovery_until;
+  recovery_ledger::Holdings holdings(record, visibility.is_on_disk || !record.values->has_files);
+  std::set<RequestId> earlier;
+  std::vector<std::pair<MonotonicTime, MonotonicTime>> flights;
+  for (const ValueEvent& each : record.values->events) {
+    if (!each.is_certain || (each.kind != Kind::received && each.kind != Kind::found)) continue;
+    const bool is_lacking = holdings.add(each);
+    if (each.at < from) {
+      earlier.insert(each.write);
+    } else if (is_lacking && each.kind == Kind::received && !is_client(each.peer) &&
+               each.sent_at <= until && earlier.contains(each.write)) {
+      // TCP may deliver a message long after the fault that held it up has ended.
+      flights.emplace_back(std::min(each.sent_at < from ? each.at : each.sent_at, until),
+                           std::min(each.at, until));
+    }
+  }
+  // A recovery without such a value repaired something that cannot be followed, such as deletes.
+  if (flights.empty()) return until == from ? std::optional(Duration()) : std::nullopt;
+  std::ranges::stable_sort(flights);
+  Duration out{};
+  MonotonicTime covered = flights.front().first;
+  for (const auto& [sent, received] : flights) {
+    if (sent - covered >= kPauseMin) covered = sent;
+    out += std::max(received, covered) - covered;
+    covered = std::max(received, covered);
+  }
+  return out;
 }
 
 }  // namespace rejoin::sim
