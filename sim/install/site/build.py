@@ -25,6 +25,7 @@ PYTHON = TOOLS / "venv/bin/python"
 PINS = ["requirements.txt", "package.json", "package-lock.json"]
 ASSETS = {
     "manual.css": HERE / "manual.css",
+    "manual.js": HERE / "manual.js",
     "mermaid.js": TOOLS / "node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js",
     "mermaid.LICENSE.txt": TOOLS / "node_modules/@mermaid-js/tiny/LICENSE",
     "iframe-worker.js": TOOLS / "node_modules/iframe-worker/shim/index.js",

@@ -34,3 +34,8 @@ def on_page_content(html: str, page: Any, **_: Any) -> str:
     if 'class="mermaid"' in html:
         html += f'<script src="{"../" * page.url.count("/")}assets/mermaid.js"></script>'
     return html
+
+
+def on_post_page(html: str, page: Any, **_: Any) -> str:
+    script = f'<script src="{"../" * page.url.count("/")}assets/manual.js"></script>'
+    return html.replace("</head>", script + "</head>", 1)

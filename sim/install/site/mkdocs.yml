@@ -11,6 +11,8 @@ theme:
     - navigation.prune
     - search.highlight
   palette:
+    - media: "(prefers-color-scheme)" # follows the system; manual.js always selects this entry
+      primary: blue grey
     - media: "(prefers-color-scheme: light)"
       scheme: default
       primary: blue grey

@@ -49,6 +49,7 @@ const browser = await puppeteer.launch({
   executablePath,
   args: [
     '--disable-gpu',
+    '--disable-background-networking',
     '--disable-component-update',
     '--host-resolver-rules=MAP * ~NOTFOUND', // a mistaken request is recorded, but never sent
     ...(process.getuid() === 0 ? ['--no-sandbox'] : []),
@@ -84,6 +85,30 @@ try {
     height: svg.getBoundingClientRect().height,
   }));
   assert.ok(drawn.kind !== 'error' && drawn.height > 50, `a diagram is drawn: ${drawn.kind}`);
+
+  for (const flag of ['--trace', '--no-expect', 'run --out']) {
+    await page.goto(pathToFileURL(join(site, 'index.html')).href);
+    await page.type('.md-search__input', flag);
+    await page.waitForFunction(
+      (text) => document.querySelector('.md-search-result__list').textContent.includes(text),
+      {},
+      flag.split(' ').at(-1),
+    );
+  }
+
+  // The scheme follows the system on a later visit, and while a page is open.
+  for (const [value, scheme, reloads] of [
+    ['light', 'default', true],
+    ['dark', 'slate', true],
+    ['light', 'default', false],
+    ['dark', 'slate', false],
+    ['light', 'default', true],
+  ]) {
+    if (reloads) await page.goto('about:blank');
+    await page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value }]);
+    if (reloads) await page.goto(pathToFileURL(join(site, 'index.html')).href);
+    await page.waitForSelector(`body[data-md-color-scheme=${scheme}]`);
+  }
 } finally {
   await browser.close();
   assert.deepEqual(problems, [], 'no request leaves the machine, and nothing fails to load');
