@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
+
 #include <utility>
+#include "model/text/value_excerpt.hpp"
 
 namespace rejoin {
 
@@ -126,6 +128,11 @@ void thin(RunEvents& events, const EventLimits& limits, const std::vector<Monoto
   const EventSelection kept = most_relevant(events, limits, marks);
   events.hidden.messages += keep_rows(events.messages, kept.messages);
   events.hidden.facts += keep_rows(events.facts, kept.facts);
+}
+
+std::string shown_value(const Value& value) {
+  constexpr std::size_t kWholeBytesMax = 100;
+  return value.size() <= kWholeBytesMax ? value : value_excerpt(value);
 }
 
 }  // namespace rejoin

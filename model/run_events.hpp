@@ -12,7 +12,9 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -84,17 +86,38 @@ struct RunEvents {
     bool claims = false;  // it serves as if all that it owns were repaired
   };
   enum class HeldCause : std::uint8_t { foreground, repair, collection, crash };
+  // The contents of a copy, beyond the newest write in it.
+  struct Contents {
+    static constexpr std::size_t kOthersMax = 32;
+    // The answer to a direct read, as shown_value writes it: one value, several siblings, or none
+    // for NOT FOUND. It is absent if the system does not tell.
+    std::optional<std::vector<Value>> values{};
+    // The first of the siblings, or of the other parts of a merged value, and their full number.
+    std::vector<RequestId> others{};
+    std::size_t other_count = 0;
+    friend bool operator==(const Contents&, const Contents&) = default;
+  };
   struct Held {
     MonotonicTime from{};
     MonotonicTime to{};
-    RequestId origin;  // none: nothing is held
+    RequestId origin;  // none if nothing is held, or if no client wrote it
     bool deleted = false;
     HeldCause cause{};
-    std::optional<MonotonicTime> durable_from;  // from when on a crash would have left it
+    std::optional<MonotonicTime> durable_from;   // from when on a crash would have left it
+    std::shared_ptr<const Contents> contents{};  // null if nothing is held
+  };
+  // A node has stored a write for an owner that did not take it, or has ended that hint.
+  struct HintEvent {
+    MonotonicTime at{};
+    NodeId holder;
+    NodeId owner;
+    RequestId origin;
+    std::optional<std::string> end{};  // `delivered`, or why it was given up
   };
   struct Store {
     PartitionId partition;
     std::map<NodeId, std::vector<Held>> replicas;
+    std::vector<HintEvent> hints{};  // in order of time
   };
   // A read that was stale, whoever asked.
   struct StaleRead {
@@ -148,9 +171,13 @@ struct RunEvents {
   std::map<RequestId, StaleRead> stale_reads;
   std::vector<Ghost> ghosts;
   Hidden hidden;
-  std::vector<Tenure> tenures;  // in the order in which they began
-  std::vector<Cut> cuts;        // in order of time
+  std::vector<Tenure> tenures;                              // in the order in which they began
+  std::vector<Cut> cuts;                                    // in order of time
+  std::set<std::pair<NodeId, MonotonicTime>> power_losses;  // the crashes of whole machines
 };
+
+// Returns a value as pages and pictures show it: whole, unless it is long.
+[[nodiscard]] std::string shown_value(const Value& value);
 
 struct EventLimits {
   std::size_t messages = 0;

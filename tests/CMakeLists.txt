@@ -408,7 +408,11 @@ rejoin_test("page: in a browser, as the program writes it" TIER extended
 rejoin_test("page: in a browser, and all of the playground in Firefox too" TIER nightly
   TARGETS rejoin PACKAGES chromium firefox-esr STEPS playground
   PROPERTIES ENVIRONMENT REJOIN=${rejoin}
-  COMMAND env EVERY_BROWSER=1 ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
+  COMMAND env EVERY_BROWSER=1 PAGE_RUNS=300 ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
+rejoin_test("page: the reports in Firefox" TIER nightly
+  TARGETS rejoin PACKAGES firefox-esr STEPS node-modules
+  PROPERTIES ENVIRONMENT REJOIN=${rejoin}
+  COMMAND env PAGE_BROWSER=firefox ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
 
 # ---- The sources and the build -------------------------------------------------------------------
 rejoin_test("rules/headers: each compiles alone, and all compile together" TIER nightly

@@ -113,6 +113,7 @@ struct Node::Impl {
                    config.seeds, cluster, raft),
         partitioning(env, bus, config.node, partitioning_of(config.options), cluster, raft,
                      config.layout, &coordination.roles),
+        partition_count(config.options.partitioning.partitions),
         store(env, bus, config.options.store, config.options.partitioning.partitions),
         coordinator(env, bus, config.node, config.options.coordinator, cluster, raft, store, gate,
                     coordination, config.options.partitioning, config.layout),
@@ -216,6 +217,7 @@ struct Node::Impl {
   raft::Raft raft;
   Membership membership;
   Partitioning partitioning;
+  std::uint32_t partition_count;
   Store store;
   Coordinator coordinator;
   std::unique_ptr<Component> replication;
@@ -238,6 +240,21 @@ void Node::start() {
   if (!impl_->error.empty()) return impl_->env.halt_with(HaltCode::misconfigured, impl_->error);
   if (impl_->bootstrap != nullptr) impl_->bootstrap->start();
   impl_->start_unless_bootstrapping();
+}
+
+std::optional<std::vector<Value>> Node::values_of(const Key& key) const {
+  const Store& store = impl_->store;
+  if (!store.ready()) return std::nullopt;
+  const std::uint64_t read_bytes = store.use().read_bytes;
+  const std::optional<Record> record = store.get(partition_of(key, impl_->partition_count), key);
+  store.use().read_bytes = read_bytes;
+  std::vector<Value> out;
+  if (!record) return out;
+  const auto show = store.rules().conflict->show;
+  for (Sibling& each : shown(store.rules(), *record)) {
+    if (!each.deleted) out.push_back(show == nullptr ? std::move(each.value) : show(each.value));
+  }
+  return out;
 }
 
 void Node::on_message(Address from, ByteView bytes) {

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "model/env.hpp"
@@ -74,6 +75,10 @@ class Node final : public Process {
   void on_io(const IoDone& done) override;
   void on_refused(Address by, MessageKind kind) override;
   void on_overload(Address from, ByteView bytes) override;
+
+  // Returns the values of its copy as a client would see them, or nothing before the store has read
+  // its files. It is for observers, and does not count as a read.
+  [[nodiscard]] std::optional<std::vector<Value>> values_of(const Key& key) const;
 
  private:
   struct Impl;

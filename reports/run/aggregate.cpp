@@ -4,6 +4,7 @@
 
 #include "model/check.hpp"
 #include "reports/measured/measured.hpp"
+#include "reports/run/caveats.hpp"
 #include "reports/statistics.hpp"
 #include "reports/values.hpp"
 
@@ -105,9 +106,7 @@ std::vector<FaultTotal> fault_totals(const RunRecord& record) {
     total.unit = fault.unit;
     total.of = fault.of;
     ++total.steps;
-    const bool has_acted = fault.did != 0 || !fault.unfinished.empty() ||
-                           (fault.command == FaultRecord::Command::failed && !fault.may_miss);
-    total.effective += fault.touched != 0 && has_acted ? 1U : 0U;
+    total.effective += had_effect(fault) ? 1U : 0U;
     total.touched += fault.touched;
     total.did += fault.did;
   }

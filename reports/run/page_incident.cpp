@@ -5,12 +5,14 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "model/flat_map.hpp"
 #include "model/partition_map.hpp"
 #include "model/records/value_trace.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/text/link_phrases.hpp"
 #include "reports/run/page_values.hpp"
 #include "sim/history/transport.hpp"
 
@@ -59,48 +61,68 @@ const Operation* failing_write(const RunRecord& record, const RunEvents& events,
   return is_write ? own : nullptr;
 }
 
+// The moment and the hosts that the words of a link are about. They follow from its pattern, so a
+// new kind of link needs nothing here.
+struct LinkPlace {
+  std::optional<MonotonicTime> at{};
+  const std::vector<Address>* hosts = nullptr;  // null if its words have no host as their subject
+};
+
+LinkPlace place_of(const CauseLink& link) {
+  const std::string_view pattern = phrase_of(link.kind).pattern;
+  std::size_t time = std::string_view::npos;
+  for (const std::string_view each : {"{at}", "{when}", "{since}", "{down}"})
+    time = link.at ? std::min(time, pattern.find(each)) : time;
+  const std::size_t until = link.until ? pattern.find("{until}") : std::string_view::npos;
+  LinkPlace out{.at = until < time ? link.until : link.at};
+  time = std::min(time, until);
+  // The subject is the first host of the last clause that has one before the time.
+  for (std::size_t begin = 0; begin < std::min(time, pattern.size());) {
+    const std::size_t end = std::min(pattern.find(", ", begin + 1), pattern.find(". ", begin + 1));
+    const std::string_view clause = pattern.substr(begin, end - begin);
+    const std::size_t hosts = clause.find("{hosts}");
+    const std::size_t peers = clause.find("{peers} ");
+    if (hosts != peers) out.hosts = hosts < peers ? &link.hosts : &link.peers;
+    if (out.hosts != nullptr && time == std::string_view::npos) break;
+    begin = end;
+  }
+  return out;
+}
+
 Json part_json(const CausePart& part) {
   Json out = {{"text", part.text}};
   if (!part.link) return out;
   const CauseLink& link = *part.link;
   const auto name = [](Address host) { return to_name(host); };
+  const LinkPlace place = place_of(link);
   out["link"] = {{"kind", link_name(link.kind)},
                  {"at", or_null(link.at)},
                  {"until", or_null(link.until)},
                  {"hosts", array_of(link.hosts, name)},
+                 {"moment", or_null(place.at)},
+                 {"subjects", place.hosts == nullptr ? Json() : array_of(*place.hosts, name)},
                  {"steps", link.steps},
                  {"request", link.request ? Json(to_name(link.request->id)) : Json()},
                  {"partition", link.partition ? Json(to_name(*link.partition)) : Json()}};
   return out;
 }
 
-// A crash has no end of its own if a later step restarts its nodes.
-MonotonicTime end_of(const FaultRecord& fault, const RunRecord& record) {
-  std::optional<MonotonicTime> restarted;
-  for (const Outage& each : record.outages) {
-    if (each.step == fault.label) restarted = std::max(restarted.value_or(each.until), each.until);
-  }
-  return std::min(fault.until == kForever ? restarted.value_or(kForever) : fault.until,
-                  record.virtual_end);
+Json fault_json(const PageFault* fault) {
+  return {{"label", fault->record->label},
+          {"fault", fault->record->fault},
+          {"what", fault->what},
+          {"from", ns(fault->from)},
+          {"to", ns(fault->to)},
+          {"nodes", array_of(fault->record->nodes, or_null)},
+          {"stops_nodes", fault->stops_nodes}};
 }
 
-Json fault_json(const FaultRecord& fault, const RunRecord& record) {
-  return {{"label", fault.label},
-          {"fault", fault.fault},
-          {"what", fault.what},
-          {"from", ns(fault.at)},
-          {"to", ns(end_of(fault, record))},
-          {"nodes", array_of(fault.nodes, or_null)}};
-}
-
-Json faults_json(const RunRecord& record, const std::vector<MonotonicTime>& symptoms,
+Json faults_json(const PageFaults& faults, const std::vector<MonotonicTime>& symptoms,
                  std::size_t most, Json& hidden) {
-  std::vector<FaultRecord> injected = record.faults;
-  std::erase_if(injected, [](const FaultRecord& each) { return each.touched == 0; });
   const auto kept = nearest(
-      injected, [](const FaultRecord& each) { return each.at; }, symptoms, most);
-  hidden["faults"] = injected.size() - kept.size();
-  return array_of(kept, [&](const FaultRecord* each) { return fault_json(*each, record); });
+      faults.all(), [](const PageFault& each) { return each.from; }, symptoms, most);
+  hidden["faults"] = faults.all().size() - kept.size();
+  return array_of(kept, fault_json);
 }
 
 // A page needs the leaders of the cluster, and of the partitions that it can be asked about.
@@ -202,7 +224,7 @@ std::vector<RequestId> cited_requests(const std::vector<RunFailure>& failures) {
   return out;
 }
 
-Json causes_json(const RunRecord& record, const RunEvents& events,
+Json causes_json(const RunRecord& record, const RunEvents& events, const PageFaults& faults,
                  const std::vector<RunFailure>& failures) {
   Json out = Json::array();
   for (const RunFailure& each : failures) {
@@ -211,7 +233,7 @@ Json causes_json(const RunRecord& record, const RunEvents& events,
     if (each.details != nullptr) {
       const FailureCause& details = *each.details;
       cause["parts"] = array_of(cause_parts(details), page_incident::part_json);
-      cause["steps"] = named_steps(details);
+      cause["steps"] = faults.steps_in(details);
       cause["at"] = ns(details.symptom.at);
       if (details.symptom.request) cause["request"] = to_name(details.symptom.request->id);
       if (const Operation* const write = page_incident::failing_write(record, events, details)) {
@@ -267,13 +289,13 @@ std::size_t write_latencies(JsonWriter& out, const RunRecord& record,
 }
 
 void add_incident(Json& page, const RunRecord& record, const RunEvents& events,
-                  const std::set<Key>& keys, const std::vector<MonotonicTime>& marks,
-                  const PageLimits& limits) {
+                  const PageFaults& faults, const std::set<Key>& keys,
+                  const std::vector<MonotonicTime>& marks, const PageLimits& limits) {
   std::vector<MonotonicTime> symptoms;
   for (const auto& [name, cause] : record.cause_details) symptoms.push_back(cause.symptom.at);
   std::ranges::sort(symptoms);
   Json hidden = Json::object();
-  page["faults"] = page_incident::faults_json(record, symptoms, limits.faults, hidden);
+  page["faults"] = page_incident::faults_json(faults, symptoms, limits.faults, hidden);
   page["tenures"] = page_incident::tenures_json(record, events, keys, limits.tenures, hidden);
   const auto cuts = page_incident::nearest(
       events.cuts, [](const RunEvents::Cut& each) { return each.from; }, symptoms, limits.faults);

@@ -9,6 +9,7 @@
 #include "model/text/json_writer.hpp"
 #include "reports/json.hpp"
 #include "reports/run/failures.hpp"
+#include "reports/run/page_faults.hpp"
 #include "reports/run/run_page.hpp"
 
 namespace rejoin::reports {
@@ -20,7 +21,7 @@ namespace rejoin::reports {
 
 // `events` must still have all its messages.
 [[nodiscard]] Json causes_json(const RunRecord& record, const RunEvents& events,
-                               const std::vector<RunFailure>& failures);
+                               const PageFaults& faults, const std::vector<RunFailure>& failures);
 
 // Returns for each operation of the history whether it is a stale read.
 [[nodiscard]] std::vector<bool> stale_flags(const RunRecord& record, const RunEvents& events);
@@ -33,7 +34,7 @@ std::size_t write_latencies(JsonWriter& out, const RunRecord& record,
 // Adds the other parts to `page`, and counts what they leave out in its `hidden`. `keys` are those
 // whose operations the page has, and `marks` are the moments that matter.
 void add_incident(Json& page, const RunRecord& record, const RunEvents& events,
-                  const std::set<Key>& keys, const std::vector<MonotonicTime>& marks,
-                  const PageLimits& limits);
+                  const PageFaults& faults, const std::set<Key>& keys,
+                  const std::vector<MonotonicTime>& marks, const PageLimits& limits);
 
 }  // namespace rejoin::reports

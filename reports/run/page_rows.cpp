@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "model/flat_map.hpp"
-#include "model/text/value_excerpt.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
@@ -166,11 +165,6 @@ void write_ghosts(JsonWriter& out, const RunEvents& events) {
 
 }  // namespace
 }  // namespace page_rows
-
-std::string shown_value(const Value& value) {
-  constexpr std::size_t kWholeBytesMax = 100;
-  return value.size() <= kWholeBytesMax ? value : value_excerpt(value);
-}
 
 void write_time(JsonWriter& out, std::optional<MonotonicTime> time) {
   time ? out.number(ns(*time)) : out.null();

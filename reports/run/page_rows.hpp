@@ -11,8 +11,6 @@
 
 namespace rejoin::reports {
 
-// Returns the value of an operation as pages and pictures show it: whole, unless it is long.
-[[nodiscard]] std::string shown_value(const Value& value);
 // In nanoseconds, or null.
 void write_time(JsonWriter& out, std::optional<MonotonicTime> time);
 

@@ -66,6 +66,31 @@ std::map<Key, std::vector<Sighting>> sightings_by_key(const RunRecord& record) {
   return out;
 }
 
+// Keeps the sightings that say something new about their node, in order of time.
+std::vector<Sighting> news_of(std::vector<Sighting> all) {
+  const auto is = [](const Sighting& each, std::string_view what) { return each.what == what; };
+  // A node may only pass a value on, so files are the better evidence where there are any.
+  if (std::ranges::any_of(all, [&](const Sighting& each) { return is(each, "written"); }))
+    std::erase_if(all, [&](const Sighting& each) { return is(each, "received"); });
+  std::ranges::stable_sort(all, {}, &Sighting::at);
+  std::vector<Sighting> out;
+  std::map<std::string, std::pair<RequestId, bool>> last;  // a write, and whether it is durable
+  for (Sighting& each : all) {
+    const bool is_durable = is(each, "synced") || is(each, "found");
+    const auto known = last.find(each.node);
+    const bool is_same = known != last.end() && known->second.first == each.write;
+    if (is(each, "dropped") || is(each, "removed")) {
+      if (known != last.end()) last.erase(known);
+    } else if (is_same && (known->second.second || !is_durable)) {
+      continue;
+    } else if (is_same || !is(each, "synced")) {
+      last[each.node] = {each.write, is_durable};
+    }
+    out.push_back(std::move(each));
+  }
+  return out;
+}
+
 Json sighting_json(const Sighting& each) {
   return {{"at", ns(each.at)},
           {"node", each.node},
@@ -101,16 +126,15 @@ Json hops_json(const RunRecord& record, const Operation& write) {
 }
 
 Json sightings_json(const RunRecord& record, const std::vector<Key>& keys, std::size_t most) {
+  if (!record.values || record.values->has_only_messages) return {};
   Json out = Json::array();
-  if (!record.values || record.values->has_only_messages) return out;
   auto by_key = page_values::sightings_by_key(record);
   std::size_t count = 0;
   for (const Key& key : keys) {
-    auto own = by_key.extract(key);
-    if (own.empty() || (count != 0 && count + own.mapped().size() > most)) continue;
-    count += own.mapped().size();
-    std::ranges::stable_sort(own.mapped(), {}, &page_values::Sighting::at);
-    out.push_back({{"key", key}, {"seen", array_of(own.mapped(), page_values::sighting_json)}});
+    const auto seen = page_values::news_of(std::move(by_key[key]));
+    if (count != 0 && !seen.empty() && count + seen.size() > most) continue;
+    count += seen.size();
+    out.push_back({{"key", key}, {"seen", array_of(seen, page_values::sighting_json)}});
   }
   return out;
 }

@@ -14,7 +14,8 @@ namespace rejoin::reports {
 // that arrived and the first that did not. There are none without a value trace.
 [[nodiscard]] Json hops_json(const RunRecord& record, const Operation& write);
 
-// Returns the sightings of whole keys, as far as `most` allows. The first key is always included.
+// Returns the sightings of whole keys, as far as `most` allows. The first key is always included,
+// and so is a key that was never seen. The result is null if the run has not traced its values.
 [[nodiscard]] Json sightings_json(const RunRecord& record, const std::vector<Key>& keys,
                                   std::size_t most);
 

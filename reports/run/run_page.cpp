@@ -4,22 +4,27 @@
 #include <map>
 #include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "model/check.hpp"
 #include "model/flat_map.hpp"
 #include "model/listing.hpp"
+#include "model/partition_map.hpp"
 #include "model/release.hpp"
 #include "reports/diagram.hpp"
 #include "reports/json.hpp"
 #include "reports/metric.hpp"
+#include "reports/run/caveats.hpp"
 #include "reports/run/failures.hpp"
+#include "reports/run/page_faults.hpp"
 #include "reports/run/page_incident.hpp"
 #include "reports/run/page_rows.hpp"
 #include "reports/run/page_values.hpp"
 #include "reports/run/transactions.hpp"
 #include "reports/run/units.hpp"
 #include "reports/scope.hpp"
+#include "reports/values.hpp"
 #include "sim/history/transport.hpp"
 
 namespace rejoin::reports {
@@ -64,11 +69,11 @@ void write_snapshot(JsonWriter& out, const NodeSnapshot& node, const RunRecord& 
   out.key("stale").number(node.stale_keys).key("missing").number(node.missing_keys);
 }
 
-void write_labels(JsonWriter& out, const RunRecord& record) {
+void write_labels(JsonWriter& out, const RunRecord& record, const PageFaults& faults) {
   out.key("labels").open_array();
   for (const Transition& step : record.transitions) {
     out.open_object().key("label").text(step.label).key("at").number(ns(step.at));
-    out.key("completed").number(ns(step.completed)).key("what").text(step.what);
+    out.key("completed").number(ns(step.completed)).key("what").text(faults.text_of(step));
     out.key("nodes").open_array();
     for (const NodeSnapshot& node : step.nodes) {
       write_snapshot(out.open_object(), node, record);
@@ -143,6 +148,7 @@ std::vector<Key> chosen_keys(const RunRecord& record, const RunEvents& events,
     std::size_t spans = 0;
     if (const auto store = events.stores.find(*key); store != events.stores.end()) {
       for (const auto& [node, list] : store->second.replicas) spans += list.size();
+      spans += store->second.hints.size();
     }
     if (held + spans > limits.held && !out.empty()) continue;
     shown += count;
@@ -167,7 +173,14 @@ void write_operation(JsonWriter& out, const Operation& operation, const RunEvent
   out.key("key").text(operation.key).key("invoked").number(ns(operation.invoked));
   write_time(out.key("returned"), operation.returned);
   out.key("result").text(result_name(operation));
-  out.key("value").text_or_null(shown_value(operation.value));
+  // An empty set is a value too.
+  const bool has_value = !operation.value.empty() || operation.result == ResultKind::value;
+  has_value ? out.key("value").text(shown_value(operation.value)) : out.key("value").null();
+  if (!operation.others.empty()) {
+    out.key("others").open_array();
+    for (const Value& each : operation.others) out.text(shown_value(each));
+    out.close_array();
+  }
   out.key("via").text_or_null(via.is_none() ? "" : to_name(via));
   out.key("level").text(operation.level > kLastConsistency ? "" : to_name(operation.level));
   out.key("observed").open_array();
@@ -209,28 +222,57 @@ std::vector<const Operation*> chosen_operations(const RunRecord& record, const R
 
 void write_held(JsonWriter& out, const RunEvents::Held& each) {
   out.open_object().key("from").number(ns(each.from)).key("to").number(ns(each.to));
-  out.key("origin").text_or_null(name_or_empty(each.origin));
+  const bool is_unnamed = each.contents && each.origin.is_none();
+  out.key("origin").text_or_null(is_unnamed ? "unknown" : name_or_empty(each.origin));
   out.key("deleted").boolean(each.deleted).key("cause").text(to_name(each.cause));
   write_time(out.key("durable_from"), each.durable_from);
+  if (each.contents && each.contents->values) {
+    out.key("values").open_array();
+    for (const Value& value : *each.contents->values) out.text(value);
+    out.close_array();
+  }
+  if (each.contents && each.contents->other_count != 0) {
+    out.key("others").open_array();
+    for (const RequestId id : each.contents->others) out.text(name_or_empty(id));
+    out.close_array().key("other_count").number(each.contents->other_count);
+  }
   out.close_object();
 }
 
-void write_stores(JsonWriter& out, const RunEvents& events, const std::set<Key>& keys) {
+void write_hints(JsonWriter& out, const std::vector<RunEvents::HintEvent>& hints) {
+  if (hints.empty()) return;
+  out.key("hints").open_array();
+  for (const RunEvents::HintEvent& each : hints) {
+    out.open_object().key("at").number(ns(each.at)).key("holder").text(to_name(each.holder));
+    out.key("owner").text(to_name(each.owner)).key("write").text(name_or_empty(each.origin));
+    out.key("end").text_or_null(each.end.value_or("")).close_object();
+  }
+  out.close_array();
+}
+
+// A key that no node ever stored has an entry too, so that the page can tell it from an omitted
+// one.
+void write_stores(JsonWriter& out, const RunRecord& record, const RunEvents& events,
+                  const std::set<Key>& keys) {
   out.key("stores").open_array();
   for (const Key& key : keys) {
-    const auto store = events.stores.find(key);
-    if (store == events.stores.end()) continue;
-    out.open_object().key("key").text(key).key("partition").text(to_name(store->second.partition));
+    const auto found = events.stores.find(key);
+    if (found == events.stores.end() && !record.system.empty()) continue;
+    const RunEvents::Store empty{.partition = partition_of(key, std::max(record.partitions, 1U)),
+                                 .replicas = {}};
+    const RunEvents::Store& store = found == events.stores.end() ? empty : found->second;
+    out.open_object().key("key").text(key).key("partition").text(to_name(store.partition));
     out.key("replicas").open_array();
     for (std::uint32_t n = 1; n <= events.nodes; ++n) {
       out.open_object().key("node").text(events.hosts[n - 1]).key("held").open_array();
-      const auto list = store->second.replicas.find(NodeId(n));
-      if (list != store->second.replicas.end()) {
+      const auto list = store.replicas.find(NodeId(n));
+      if (list != store.replicas.end()) {
         for (const RunEvents::Held& each : list->second) write_held(out, each);
       }
       out.close_array().close_object();
     }
-    out.close_array().close_object();
+    write_hints(out.close_array(), store.hints);
+    out.close_object();
   }
   out.close_array();
 }
@@ -292,7 +334,36 @@ Json violations_json(const RunRecord& record, const RunTransactions& index,
   return out;
 }
 
+// On a page, every read that missed an acknowledged write is stale. Three metrics divide them.
+Json metric_words_json(const RunRecord& record) {
+  static const std::map<std::string, std::string> kStale = {
+      {"stale_reads", "stale reads of an older value"},
+      {"missing_reads", "stale reads of NOT FOUND"},
+      {"non_owner_reads", "stale reads at a non-owner"}};
+  Json out = Json::object();
+  for (const auto& [name, value] : record.metrics)
+    out[name] = kStale.contains(name) ? kStale.at(name) : metric_words(name);
+  return out;
+}
+
+// The history of a long run may omit reads, and then their number is not known.
+Json reads_json(const RunRecord& record, const RunEvents& events) {
+  const bool is_complete =
+      std::cmp_less_equal(metric_value(record, "operations").value_or(0), record.history.size());
+  const auto all = std::ranges::count(record.history, OperationKind::read, &Operation::kind);
+  return {{"stale", events.stale_reads.size()}, {"all", is_complete ? Json(all) : Json()}};
+}
+
 Json head_json(const RunRecord& record, const RunPageOptions& options) {
+  const ScopeReport report{record.judged, record.scope};
+  const std::vector<std::string> caveats = run_caveats({&record, 1}, report, record.verdict);
+  const auto without_caveats = [&caveats](std::vector<std::string> sentences) {
+    std::erase_if(sentences, [&caveats](const std::string& sentence) {
+      return std::ranges::any_of(caveats,
+                                 [&](const std::string& each) { return each.ends_with(sentence); });
+    });
+    return sentences;
+  };
   return {{"kind", "run"},
           {"system", record.system},
           {"shows_keys", record.shows_keys},
@@ -303,7 +374,9 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
           {"seed", record.seed},
           {"verdict", to_name(record.verdict)},
           {"says", verdict_sentence(record)},
-          {"scope", ScopeReport{record.judged, record.scope}.overview()},
+          {"scope", without_caveats(report.overview())},
+          {"warnings", caveats},
+          {"other_warnings", without_caveats(sentences_of(record.warnings()))},
           {"simulation_version", kSimulationVersion},
           {"digest", to_hex(record.digest)},
           {"virtual_ns", ns(record.virtual_end)},
@@ -363,7 +436,8 @@ std::string run_page_json(const RunRecord& record, const RunEvents& events,
   const PageLimits& limits = options.limits;
   const std::vector<MonotonicTime> marks = marks_of(record, events);
   const std::vector<RunFailure> failures = ordered_failures(record);
-  Json causes = causes_json(record, events, failures);
+  const PageFaults faults(record, events);
+  Json causes = causes_json(record, events, faults, failures);
   std::set<RequestId> cited;
   for (const RequestId id : cited_requests(failures)) {
     if (cited.size() < limits.operations / 2) cited.insert(id);
@@ -375,13 +449,13 @@ std::string run_page_json(const RunRecord& record, const RunEvents& events,
   // The long lists are written directly, and the other members are collected in a tree.
   JsonWriter page;
   page.open_object().members_of(dumped(head_json(record, options)));
-  write_labels(page, record);
+  write_labels(page, record, faults);
   const std::uint64_t joined = write_nodes(page, record, events, limits.spans_a_node);
   const auto operations = chosen_operations(record, events, limits, keys, cited);
   page.key("operations").open_array();
   for (const Operation* const each : operations) write_operation(page, *each, events, failures);
   page.close_array();
-  write_stores(page, events, keys);
+  write_stores(page, record, events, keys);
   const EventSelection rows = write_rows(page, events, marks, limits);
   const std::size_t latencies = write_latencies(page, record, is_stale, limits.latencies);
 
@@ -406,11 +480,11 @@ std::string run_page_json(const RunRecord& record, const RunEvents& events,
     out["transactions"] = transactions_json(record, index, limits, cited);
     out["hidden"]["transactions"] = transactions - out["transactions"].size();
   }
-  add_incident(out, record, events, keys, marks, limits);
+  add_incident(out, record, events, faults, keys, marks, limits);
   out["metrics"] = object_of(record.metrics, or_null);
   add_units(out, record.metrics);
-  out["metric_words"] = Json::object();
-  for (const auto& [name, value] : record.metrics) out["metric_words"][name] = metric_words(name);
+  out["metric_words"] = metric_words_json(record);
+  out["reads"] = reads_json(record, events);
   return page.members_of(dumped(out)).close_object().take();
 }
 

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 #include <map>
-#include <range/v3/view/take.hpp>
 #include <set>
 
 #include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
 #include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
+#include "reports/run/caveats.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
@@ -21,10 +21,8 @@ namespace rejoin::reports {
 
 namespace {
 
-constexpr std::size_t kWarningsInSummary = 5;
 constexpr std::size_t kLastWordsInSummary = 3;
 constexpr std::size_t kFramesInSummary = 4;
-constexpr std::size_t kNamesInSummary = 12;
 constexpr std::size_t kRowsForPass = 6;  // of one file among several
 constexpr std::size_t kRowsForFailure = 12;
 
@@ -192,122 +190,9 @@ std::string checked_text(const std::vector<RunRecord>& trials) {
   return ScopeReport{sums.judged, sums.scope, trials.size()}.brief_checked();
 }
 
-// One seed is not meant to have every fault of its nemesis, so those that other seeds may have are
-// news only if there was no fault at all. Idle steps and invariants have their own lines.
-std::vector<std::string> omissions_of_run(const VerdictScope& scope) {
-  return brief_omission_sentences(scope, [&scope](const RequestOutcome& each) {
-    return each.is_ruled_out() ||
-           (is_missed(each) && scope.faulted_runs == 0 && each.kind == RequestKind::fault);
-  });
-}
-
-// The verdict or the cause may consist of the warning. The conditions of a guarantee matter only if
-// its violation has failed the run. A PASS has a line for convergence that was not fully checked.
-bool is_said_elsewhere(const Diagnosis& warning, const RunRecord& trial) {
-  if (warning.code == "condition-unmet" || warning.code == "copies-only-counted")
-    return trial.verdict == Verdict::pass;
-  const auto repeats = [&warning](const std::string& text) {
-    return text.find(warning.says) != std::string::npos;
-  };
-  return repeats(trial.reason.says) ||
-         std::ranges::any_of(trial.cause_details,
-                             [&](const auto& each) { return repeats(trial.cause_of(each.first)); });
-}
-
-// Internal audits excuse much that says nothing about the data or the clients.
-std::vector<std::string> brief_gaps_of(const std::vector<RunRecord>& trials) {
-  TrialSums sums = sums_of(trials);
-  std::map<std::string, bool> is_internal;  // by excuse
-  for (const RunRecord& trial : trials) {
-    for (const Violation& each : trial.excused) {
-      is_internal.try_emplace(each.excuse, true).first->second &=
-          trial.scope.internal.contains(each.invariant) || !trial.judged.contains(each.invariant);
-    }
-  }
-  std::erase_if(sums.scope.excused, [&](const auto& each) { return is_internal[each.first]; });
-  return ScopeReport{sums.judged, sums.scope, trials.size()}.brief_gaps();
-}
-
-// Returns the first warning of each kind, and the number of different warnings of that kind.
-std::vector<std::pair<Diagnosis, std::size_t>> warnings_by_kind(
-    const std::vector<RunRecord>& trials) {
-  std::vector<std::pair<Diagnosis, std::size_t>> out;
-  std::map<std::pair<std::string, std::string>, std::size_t> indexes;
-  std::set<std::string> seen;
-  for (const RunRecord& trial : trials) {
-    std::map<std::string, std::size_t> occurrences;
-    for (const Diagnosis& warning : trial.warnings()) {
-      if (is_said_elsewhere(warning, trial)) continue;
-      // A run repeats some warnings for each subject. The others are alike only across trials.
-      const bool has_subject = std::ranges::any_of(
-          std::array{"step", "node", "client", "condition"},
-          [&warning](const char* field) { return warning.fields.contains(field); });
-      const std::string variant =
-          has_subject ? warning.field("condition") : std::to_string(++occurrences[warning.code]);
-      if (!seen.insert(warning.says).second) continue;
-      const auto [index, is_new] = indexes.try_emplace({warning.code, variant}, out.size());
-      if (is_new) out.emplace_back(warning, 0);
-      ++out[index->second].second;
-    }
-  }
-  return out;
-}
-
-// Everything that limits the meaning of a PASS.
 std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   const TrialSums sums = sums_of(trials);
-  std::map<std::string, std::uint64_t> effective;  // steps, by fault
-  for (const RunRecord& trial : trials) {
-    for (const FaultTotal& total : fault_totals(trial)) effective[total.fault] += total.effective;
-  }
-  auto kinds = warnings_by_kind(trials);
-  // Nondeterminism puts everything else in doubt.
-  std::ranges::stable_partition(
-      kinds, [](const auto& kind) { return kind.first.code == kReplayMayDiffer; });
-  std::vector<std::string> out =
-      worst_verdict(trials) == Verdict::pass
-          ? brief_gaps_of(trials)
-          : ScopeReport{sums.judged, sums.scope, trials.size()}.gaps(ScopeReport::Detail::names);
-  const std::vector<std::string> omissions = omissions_of_run(sums.scope);
-  out.insert(out.begin(), omissions.begin(), omissions.end());
-  for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
-    // A short reason names a setting, and stays. The whole list of conditions is for -v.
-    if (warning.code == "condition-unmet" && warning.fields.contains("requires")) {
-      out.push_back(fmt::format("Warning: {} does not guarantee {} in this run (-v says why).",
-                                warning.field("guarantor"), warning.field("invariant")));
-      continue;
-    }
-    out.push_back(count == 1 ? "Warning: " + warning.says
-                             : fmt::format("Warning (1 of {} similar): {}", count, warning.says));
-  }
-  if (kinds.size() > kWarningsInSummary) out.emplace_back("The full report lists more warnings.");
-  const auto add_zeros = [&out](std::string_view title, const auto& counts) {
-    std::vector<std::string> names;
-    for (const auto& [name, count] : counts) {
-      if (count == 0) names.push_back(name);
-    }
-    if (!names.empty())
-      out.push_back(fmt::format("{}: {}", title, first_items(names, kNamesInSummary)));
-  };
-  std::map<std::string, std::uint64_t> invariants;
-  std::map<std::string, std::uint64_t> goals;
-  for (const auto& [name, count] : sums.judged) {
-    if (sums.scope.undecided.contains(name)) continue;
-    if (!is_search_goal(name) && sums.scope.requests.find(RequestKind::invariant, name) == nullptr)
-      continue;
-    (is_search_goal(name) ? goals : invariants)[name] = count;
-  }
-  add_zeros("Invariants that had nothing to check", invariants);
-  add_zeros("Assertions left for other seeds to satisfy", goals);
-  // A warning that is shown has said so already.
-  for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
-    if (warning.code != "fault-without-effect" && warning.code != "fault-without-target") continue;
-    for (const FaultRecord& fault : trials.front().faults) {
-      if (trials.size() == 1 && warning.field("step") == fault.label) effective.erase(fault.fault);
-    }
-  }
-  add_zeros("Faults that had no effect", effective);
-  return out;
+  return run_caveats(trials, {sums.judged, sums.scope, trials.size()}, worst_verdict(trials));
 }
 
 }  // namespace
@@ -377,8 +262,7 @@ FileSummaries::FileSummaries(std::size_t files, std::size_t rows)
 std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextOptions& options) {
   const std::vector<std::string> caveats = caveats_of(trials);
   // There may be no room for the warnings themselves.
-  const char* const remark =
-      warnings_by_kind(trials).empty() ? " (with notes)" : " (with warnings)";
+  const char* const remark = has_warnings(trials) ? " (with warnings)" : " (with notes)";
   const Cell verdict = verdict_line(trials, caveats.empty() ? "" : remark);
   Screen screen(options.width, options.colour);
   screen.add(verdict.text, {.paint = verdict.paint});

@@ -19,6 +19,7 @@
 #include "sim/builtin/settings/audits.hpp"
 #include "sim/builtin/store_machines.hpp"
 #include "sim/system/cluster.hpp"
+#include "sim/system/copy_source.hpp"
 
 namespace rejoin::sim {
 
@@ -27,7 +28,7 @@ namespace {
 // Of a cluster of any size: enough that some are up, few enough that nobody asks a thousand.
 constexpr std::size_t kSeedsMax = 16;
 
-class StoreRun final : public RunningSystem {
+class StoreRun final : public RunningSystem, public CopySource {
  public:
   explicit StoreRun(const RunPorts& run)
       : RunningSystem(run),
@@ -71,6 +72,12 @@ class StoreRun final : public RunningSystem {
   }
   [[nodiscard]] const Instruments* instruments() const override {
     return &commons_->of<Instruments>();
+  }
+  [[nodiscard]] std::optional<std::vector<Value>> values_at(NodeId node,
+                                                            const Key& key) const override {
+    Kernel& kernel = run().kernel;
+    const Process* const process = kernel.process(kernel.address_of(node));
+    return process == nullptr ? std::nullopt : static_cast<const Node*>(process)->values_of(key);
   }
 
   void add_nodes() override {

@@ -7,6 +7,7 @@
 #include "reports/run/run_page.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/explore/explain/explain.hpp"
+#include "sim/explore/file_warnings.hpp"
 #include "sim/explore/shrink/shrink.hpp"
 #include "sim/play/controls.hpp"
 #include "sim/run/causes/why.hpp"
@@ -116,6 +117,7 @@ std::string run(const Setup& setup, const Loaded& loaded, bool messages, const T
   if (!messages && !record.violations.empty() && record.messages <= kFewMessages)
     return run(setup, loaded, /*messages=*/true, tell);
   sim::explain(loaded.schedule, options, unexplained, record);
+  sim::add_file_warnings(loaded.scenario, record);
   sim::add_causes(loaded.schedule, {.expectations = setup.expectations}, record);
   return reports::run_page_json(
       record, events, {.version = std::string(kVersion), .command = command_of(setup, loaded)});

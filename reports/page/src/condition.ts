@@ -38,8 +38,11 @@ export function describe(least: Condition, most = least): string {
 
 const LONG = 80; // letters of a value that are shown in a sentence
 
+export const quoted = (value: string): string => `“${value}”`;
+
 /** A value in quotes; that there was none is said in capitals. */
-export function answer({ value, result }: Pick<Operation, 'value' | 'result'>): string {
-  if (value === null) return outcome(result).toUpperCase();
-  return `“${value.length > LONG ? `${value.slice(0, LONG)}…` : value}”`;
+export function answer(op: Pick<Operation, 'value' | 'others' | 'result'>): string {
+  if (op.value === null) return outcome(op.result).toUpperCase();
+  const text = [op.value, ...(op.others ?? [])].join('” and “');
+  return quoted(text.length > LONG ? `${text.slice(0, LONG)}…` : text);
 }

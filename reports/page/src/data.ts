@@ -32,6 +32,9 @@ export interface RunData {
   verdict: Verdict;
   /** What was checked and what was not, in sentences. */
   scope?: string[];
+  /** The lines that the terminal has below its verdict, and the warnings that it leaves to `-v`. */
+  warnings?: string[];
+  other_warnings?: string[];
   /** The verdict in a sentence. */
   says: string;
   /** The causes of its failures. The first is the one that the terminal shows first. */
@@ -80,8 +83,13 @@ export interface RunData {
   tenures?: Tenure[];
   cuts?: Cut[];
   latencies?: Latencies;
-  /** Where the values of an external system were seen, in order of time. */
-  sightings?: { key: string; seen: Sighting[] }[];
+  /**
+   * Where the values of an external system were seen, in order of time. A key without an entry was
+   * omitted. null: the run has not traced its values.
+   */
+  sightings?: { key: string; seen: Sighting[] }[] | null;
+  /** Of the whole run, whatever the page omits. `all` is null if the run has not counted them. */
+  reads?: { stale: number; all: number | null };
   /** What the programs of an external system wrote, in order of time. */
   log?: { at: number; node: string | null; text: string }[];
   /** What was left out of these lists to keep the page small. */
@@ -159,6 +167,8 @@ export interface Operation {
   result: string;
   /** Written or read. */
   value: string | null;
+  /** The siblings of a value that was read. */
+  others?: string[];
   /** The node that served it. */
   via: string | null;
   level: string;
@@ -195,6 +205,17 @@ export interface StoreOfKey {
   key: string;
   partition: string;
   replicas: { node: string; held: Held[] }[];
+  hints?: HintEvent[];
+}
+
+/** A node has stored a write for an owner that did not take it, or has ended that hint. */
+export interface HintEvent {
+  at: number;
+  holder: string;
+  owner: string;
+  write: string;
+  /** `delivered`, or why it was given up. null: the hint is stored. */
+  end: string | null;
 }
 
 export interface Held {
@@ -207,6 +228,11 @@ export interface Held {
   cause: 'foreground' | 'repair' | 'collection' | 'crash';
   /** From when on it would have survived a crash; null: never did. */
   durable_from: number | null;
+  /** The answer to a direct read: a value, siblings, or nothing. Absent if the system does not say. */
+  values?: string[];
+  /** The first of the siblings, or of the other parts of a merged value, and their full number. */
+  others?: string[];
+  other_count?: number;
 }
 
 /** See model/diagram.hpp. */

@@ -1,6 +1,6 @@
 // A decoded message or fact, `Name{a: 1, b: {c: 2}}`, as a list of its fields.
 
-import { h } from './dom';
+import { h, verbatim } from './dom';
 
 /** Splits at commas that stand in no bracket and no string. */
 export function fields(text: string): [string, string][] {
@@ -28,8 +28,12 @@ export function fields(text: string): [string, string][] {
 
 export function decoded(text: string): HTMLElement {
   const open = text.indexOf('{');
-  if (open < 0 || !text.endsWith('}')) return h('p', {}, text);
+  if (open < 0 || !text.endsWith('}')) return h('p', {}, verbatim(text));
   const list = fields(text.slice(open + 1, -1));
   if (list.length === 0) return h('p', { class: 'note' }, 'no fields');
-  return h('dl', {}, ...list.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
+  return h(
+    'dl',
+    {},
+    ...list.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, verbatim(value))]),
+  );
 }

@@ -3,13 +3,38 @@
 type Child = Node | string | null | undefined | false;
 type Attributes = Record<string, string | number | boolean | null | undefined | EventListener>;
 
+/** These elements have no markup, or show their text exactly. */
+const LITERAL = new Set(['code', 'pre', 'kbd', 'option', 'textarea']);
+
+/** Gives the words between backticks the style of code. Users' values are quoted, and stay whole. */
+export function prose(text: string): (Node | string)[] {
+  const out: (Node | string)[] = [];
+  let from = 0;
+  for (const match of text.matchAll(/"(?:[^"\\]|\\.)*"|“[^”]*”|`([^`\n]+)`/g)) {
+    if (match[1] === undefined) continue;
+    out.push(text.slice(from, match.index), h('code', {}, match[1]));
+    from = match.index + match[0].length;
+  }
+  return [...out, text.slice(from)];
+}
+
+/** Text from a user or a program, in which a backtick is only a character. */
+export const verbatim = (text: string): Node => document.createTextNode(text);
+
+const has_prose = (element: Element): boolean =>
+  element instanceof HTMLElement && !LITERAL.has(element.localName);
+
 function fill<E extends Element>(element: E, attributes: Attributes, children: Child[]): E {
   for (const [name, value] of Object.entries(attributes)) {
     if (value === null || value === undefined || value === false) continue;
     if (typeof value === 'function') element.addEventListener(name.replace(/^on/, ''), value);
     else element.setAttribute(name, value === true ? '' : String(value));
   }
-  for (const child of children) if (child || child === '') element.append(child);
+  for (const child of children) {
+    if (typeof child === 'string' && child.includes('`') && has_prose(element))
+      element.append(...prose(child));
+    else if (child || child === '') element.append(child);
+  }
   return element;
 }
 

@@ -5,7 +5,7 @@ import type { Make, Tab, View } from './view';
 import { axis_control, zoom_control } from './controls';
 import { command, h, redraw } from './dom';
 import { count, moment, plural, units } from './format';
-import { main_cause } from './incident/headline';
+import { main_cause, run_warnings } from './incident/headline';
 import { story_of } from './incident/story';
 import { help_sheet, listen } from './keyboard';
 import { search } from './search';
@@ -140,7 +140,13 @@ function cluster_words(run: RunData): string {
  * A pass is only as good as its checks, so they are named here. A failure has them in the footer.
  */
 const run_summary = (run: RunData, store: Store): HTMLElement =>
-  h('div', { class: 'summary' }, main_cause(run, store), run.verdict !== 'fail' && scope_note(run));
+  h(
+    'div',
+    { class: 'summary' },
+    main_cause(run, store),
+    run_warnings(run),
+    run.verdict !== 'fail' && scope_note(run),
+  );
 
 function run_facts(run: RunData): HTMLElement {
   return h(

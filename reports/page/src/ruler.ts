@@ -86,7 +86,17 @@ export function make_ruler(o: RulerOptions): Ruler {
     const share = Math.log(value / panel.low) / Math.log(panel.high / panel.low);
     return panel.from + share * (panel.to - panel.from);
   };
-  return { panels, at, ticks: panels.flatMap((panel) => ticks_of(panel, o)) };
+  const ticks = panels.flatMap((panel) => ticks_of(panel, o));
+  return { panels, at, ticks: legible(ticks, toward > 0) };
+}
+
+/** Leaves out the ticks whose text would touch that of an earlier one. */
+export function legible(ticks: Ruler['ticks'], is_horizontal = true): Ruler['ticks'] {
+  const half = ({ text }: { text: string }): number => (is_horizontal ? 3.5 * text.length + 3 : 7);
+  const out: Ruler['ticks'] = [];
+  for (const tick of ticks)
+    if (out.every((each) => Math.abs(each.at - tick.at) >= half(each) + half(tick))) out.push(tick);
+  return out;
 }
 
 /** The slots whose mark lies in a band; null: nothing lies there at all. */

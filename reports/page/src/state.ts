@@ -37,6 +37,8 @@ export interface State {
   failure: string | null;
   /** `all` unfolds the history of a key. */
   operations: string | null;
+  /** In the playground, `versus` opens the run of the second strategy. */
+  run: string | null;
 }
 
 export const initial: State = {
@@ -61,6 +63,7 @@ export const initial: State = {
   by: null,
   failure: null,
   operations: null,
+  run: null,
 };
 
 const NUMBERS = ['cursor', 'from', 'to', 'event', 'cell'] as const;
@@ -78,6 +81,7 @@ const TEXTS = [
   'by',
   'failure',
   'operations',
+  'run',
 ] as const;
 
 /** The part after #. Only what differs from `base` is written. */
@@ -108,6 +112,9 @@ export function decode(hash: string, base: State): State {
     if (value === '') state[name] = null;
     else if (value !== null && Number.isFinite(Number(value))) state[name] = Number(value);
   }
+  // Older links of the playground name the second strategy in this way.
+  if (state.pick === 'versus' && given.has('versus'))
+    Object.assign(state, { run: 'versus', pick: null });
   const off = given.get('off');
   if (off !== null) state.off = off.split(',').filter(Boolean);
   const scope = given.get('scope');

@@ -1,7 +1,7 @@
 // Tables: in a box that never cuts a column, and sorted by a click on a column's head.
 
 import { ascending, descending } from 'd3-array';
-import { h } from './dom';
+import { h, prose } from './dom';
 import { count, plural } from './format';
 
 /** A column title, alone or with the CSS class of the column. */
@@ -57,7 +57,7 @@ export function framed(table: HTMLTableElement, caption = ''): Frame {
 
   function fit(name = caption): void {
     caption = name;
-    title.textContent = caption;
+    title.replaceChildren(...prose(caption));
     box.setAttribute('aria-label', caption);
     width = box.clientWidth;
     if (width === 0) return;

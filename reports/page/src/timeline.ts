@@ -5,7 +5,7 @@ import { scaleLinear } from 'd3-scale';
 import type { Label } from './data';
 import type { Axis } from './axis';
 import type { Store } from './state';
-import { h, redraw, s } from './dom';
+import { h, prose, redraw, s } from './dom';
 import { moment, duration } from './format';
 import { colour } from './theme';
 
@@ -35,7 +35,8 @@ export interface TimelineOptions {
   height(): number;
   /** Room for names on the left, in pixels, given the whole width. */
   gutter(width: number): number;
-  draw(ctx: CanvasRenderingContext2D, svg: SVGSVGElement, scale: Scale): void;
+  /** The cursor is drawn over everything, unless the view calls `cursor` before its last marks. */
+  draw(ctx: CanvasRenderingContext2D, svg: SVGSVGElement, scale: Scale, cursor: () => void): void;
   click?(x: number, y: number, scale: Scale): void;
   hover?(x: number, y: number, scale: Scale): string | null;
 }
@@ -123,11 +124,16 @@ export class Timeline {
     this.ground(ctx, axis, scale);
     this.steps(ctx, scale);
     this.cursor(ctx, scale);
+    let needs_cursor = this.o.store.state.cursor !== null;
+    const cursor = (): void => {
+      if (needs_cursor) this.cursor(ctx, scale);
+      needs_cursor = false;
+    };
     redraw(this.svg, () => {
       this.svg.replaceChildren();
-      this.o.draw(ctx, this.svg, scale);
+      this.o.draw(ctx, this.svg, scale, cursor);
     });
-    if (this.o.store.state.cursor !== null) this.cursor(ctx, scale);
+    cursor();
     this.canvas.dataset.frames = String(++this.frames);
   }
 
@@ -345,7 +351,7 @@ export class Timeline {
       this.scale && (y < TOP ? this.step_tip(x, this.scale) : this.o.hover?.(x, y, this.scale));
     this.tip.hidden = !text;
     if (!text) return;
-    this.tip.textContent = text;
+    this.tip.replaceChildren(...prose(text ?? ''));
     const width = Math.min(320, this.element.clientWidth - 8);
     this.tip.style.maxWidth = `${width}px`;
     this.tip.style.left = `${Math.max(4, Math.min(x + 12, this.element.clientWidth - this.tip.offsetWidth - 4))}px`;

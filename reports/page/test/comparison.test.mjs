@@ -412,12 +412,15 @@ test('the strips are of the chosen cell, and give its peak, not its highest aver
   await close();
 });
 
-test('it fits a phone, in light and dark', async () => {
+test('it fits a phone, in light and dark', async (t) => {
   for (const colorScheme of ['light', 'dark']) {
-    const { page, seen, close } = await open(browser, `${url}#pick=${other.name}`, {
+    const own = await launch(colorScheme);
+    t.after(() => own.close());
+    const { page, seen, close } = await open(own, `${url}#pick=${other.name}`, {
       viewport: { width: 390, height: 800 },
       colorScheme,
     });
+    assert.equal(await page.getAttribute('html', 'data-theme'), colorScheme);
     assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 390);
     assert.deepEqual(seen.errors, []);
     assert.equal(seen.requests.filter((r) => !r.startsWith('data:')).length, 1);

@@ -3,18 +3,25 @@ import { mkdtempSync, readFileSync, writeFileSync, existsSync, mkdirSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { transformSync } from 'esbuild';
-import { chromium } from 'playwright-core';
+import { buildSync } from 'esbuild';
+import { chromium, firefox } from 'playwright-core';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'rejoin-page-'));
-const browsers = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/google-chrome'];
+const CHROMIUM_PATHS = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/google-chrome'];
+const FIREFOX_PATHS = [process.env.FIREFOX, '/usr/bin/firefox-esr'];
 
 export const fixture = (name) => JSON.parse(readFileSync(join(root, 'fixtures', name), 'utf8'));
 
+/** Imports a module of src that needs no browser. */
+export function source(file) {
+  const options = { bundle: true, write: false, format: 'esm' };
+  const [{ text }] = buildSync({ entryPoints: [join(root, 'src', file)], ...options }).outputFiles;
+  return import(`data:text/javascript,${encodeURIComponent(text)}`);
+}
+
 /** How the page writes numbers. */
-const { code } = transformSync(readFileSync(join(root, 'src/format.ts'), 'utf8'), { loader: 'ts' });
-export const format = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+export const format = await source('format.ts');
 Object.assign(format.units, fixture('comparison.json').units);
 
 /** The shell with everything in its place; the address of the file. */
@@ -32,10 +39,45 @@ export function write_page(name, data) {
   return { url: pathToFileURL(file).href, bytes: Buffer.byteLength(html) };
 }
 
-export async function launch() {
-  const executablePath = browsers.find((path) => path && existsSync(path));
-  if (!executablePath) throw new Error('no Chromium: install it, or name it in CHROMIUM');
-  return chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu'] });
+export const is_firefox = process.env.PAGE_BROWSER === 'firefox';
+
+/** Playwright's channel for an unpatched Firefox also turns off its updates and telemetry. */
+async function launch_firefox(executablePath, colour_scheme) {
+  const browser = await firefox.launch({
+    executablePath,
+    channel: 'moz-firefox',
+    firefoxUserPrefs: {
+      'network.dns.disabled': true,
+      'layout.css.prefers-color-scheme.content-override': colour_scheme === 'dark' ? 0 : 1,
+    },
+  });
+  // Every new context emulates a colour scheme, with a command that Firefox ESR does not have yet.
+  const session = browser._connection.toImpl(browser)._browserSession;
+  const send = session.send.bind(session);
+  session.send = async (method, ...rest) =>
+    method === 'emulation.setMediaFeaturesOverride' ? {} : send(method, ...rest);
+  return browser;
+}
+
+/**
+ * Starts Chromium, or the system's Firefox if PAGE_BROWSER names it. Neither resolves a name.
+ * Firefox keeps `colour_scheme`, whatever the options of a context say.
+ */
+export async function launch(colour_scheme = 'light') {
+  const paths = is_firefox ? FIREFOX_PATHS : CHROMIUM_PATHS;
+  const executablePath = paths.find((path) => path && existsSync(path));
+  const name = is_firefox ? 'FIREFOX' : 'CHROMIUM';
+  if (!executablePath) throw new Error(`no browser: install it, or name it in ${name}`);
+  if (is_firefox) return launch_firefox(executablePath, colour_scheme);
+  const args = [
+    '--disable-gpu',
+    '--disable-quic',
+    '--disable-background-networking',
+    '--disable-component-update',
+    '--disable-sync',
+    '--host-resolver-rules=MAP * ~NOTFOUND',
+  ];
+  return chromium.launch({ executablePath, args });
 }
 
 /** A tab that records every request and every complaint. */
@@ -60,6 +102,35 @@ export const settle = (page) =>
   page.evaluate(
     () => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))),
   );
+
+/** Returns the pairs of visible controls, or of labels in one chart, that lie on each other. */
+export const overlaps = (page) =>
+  page.evaluate(() => {
+    const groups = [
+      [...document.querySelectorAll('button, select, input')].filter(
+        (each) => !each.closest('.table'),
+      ),
+      ...[...document.querySelectorAll('svg')].map((svg) => [...svg.querySelectorAll('text')]),
+    ];
+    return groups.flatMap((group) => {
+      const all = group
+        .filter((each) => each.checkVisibility({ visibilityProperty: true }))
+        .map((each) => [each.textContent, each.getBoundingClientRect()]);
+      // Neighbours may share a border, and two lines of text their spacing.
+      const meet = (a, b) =>
+        Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1.5 &&
+        Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 4;
+      const spilled = group.filter(
+        (each) => each.matches('.segmented button') && each.scrollHeight > each.clientHeight + 1,
+      );
+      return [
+        ...spilled.map((each) => `${each.textContent} is larger than its button`),
+        ...all.flatMap(([text, box], i) =>
+          all.slice(0, i).flatMap(([other, its]) => (meet(box, its) ? `${other} | ${text}` : [])),
+        ),
+      ];
+    });
+  });
 
 export async function shot(page, name) {
   const shots = join(root, 'test', 'shots');

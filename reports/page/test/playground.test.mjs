@@ -150,10 +150,32 @@ for (const [name, program] of Object.entries(BROWSERS))
         await (await page.$$('.versus .quiet'))[1].click();
         await says('h1', /with merkle/);
         assert.equal(await digest(), digest_of('rejoin run t0-t5 --sync merkle'));
-        await until(() => page.evaluate(() => /view=strip&pick=versus/.test(location.hash)));
+        await until(() => page.evaluate(() => /view=strip&run=versus/.test(location.hash)));
         await page.select('[aria-label=sync]', 'hook-copy');
         await says('h1', /with hook-copy/);
       }));
+
+    test('a link of a cause stays in the run of the second strategy, also from an older address', async () => {
+      const address = `${PLAYGROUND}#scenario=builtin:seed/t0-t5.yaml&set=sync=merkle&versus=none`;
+      for (const view of ['', '&view=strip&pick=versus'])
+        await visit(address + view, async ({ page, says, text }) => {
+          if (!view) {
+            await says('.versus', /pass\s+sync: merkle.*fail\s+sync: none/s);
+            await page.$$eval('.versus .quiet', (all) => all[1].click());
+          }
+          await says('h1', /with none/);
+          await page.$eval('[data-pin="2"]', (each) => each.click());
+          await until(() => page.evaluate(() => /pick=pin-2/.test(location.hash)));
+          await page.keyboard.press('Escape');
+          await until(() => page.evaluate(() => !/pick=/.test(location.hash)));
+          assert.match(await text('h1'), /with none/);
+        });
+    });
+
+    test('a pass has the warnings of the terminal', () =>
+      visit(`${PLAYGROUND}#scenario=t0-t5&set=sync=rejoin-sync`, ({ says }) =>
+        says('.run-warnings', /Warning: rejoin-sync merges by version, but versions are off/),
+      ));
 
     test('the key that is looked at stays through a repair, which a live report counts as a pass', () => {
       shell('rejoin run t0-t5 --out expects.html --live');

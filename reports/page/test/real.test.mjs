@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { after, before, test } from 'node:test';
-import { launch, open, settle } from './page.mjs';
+import { launch, open, overlaps, settle } from './page.mjs';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const program = process.env.REJOIN ? resolve(process.env.REJOIN) : null;
@@ -185,6 +185,8 @@ test(
     const { page, close } = await open(browser, pathToFileURL(file).href);
     await page.setViewportSize({ width: 390, height: 844 });
     await settle(page);
+    assert.deepEqual(await overlaps(page), []);
+    assert.doesNotMatch(await page.locator('#page').innerText(), /`/);
     const cells = page.locator('table').first().locator('td');
     assert.equal(await cells.count(), 9 * 7);
     const boxes = await cells.evaluateAll((all) =>
@@ -218,6 +220,6 @@ test('the page of a failure shows its cause below the verdict', { skip }, async 
   const { causes } = JSON.parse(spawnSync(program, words, { encoding: 'utf8' }).stdout);
   const { page, close } = await open(browser, pathToFileURL(file).href);
   const shown = await page.locator('.main-cause p').last().textContent();
-  assert.equal(shown, `Why: ${causes['no-stale-read']}.`);
+  assert.equal(shown, `Why: ${causes['no-stale-read'].replaceAll('`', '')}.`);
   await close();
 });

@@ -32,6 +32,7 @@
 #include "sim/app/verify/replay.hpp"
 #include "sim/builtin/settings/promises.hpp"
 #include "sim/explore/explain/explain.hpp"
+#include "sim/explore/file_warnings.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/linux/captures.hpp"
@@ -151,8 +152,7 @@ bool needs_cause(const RunCommand& command, const RunRecord& record,
 void add_origin(const Job& job, RunRecord& record) {
   record.file = job.file;
   record.scenario = job.title();
-  const sim::Tree& tree = job.scenario.tree();
-  if (!record.diagnoses.empty()) sim::name_preset_in_warnings(sim::sync_with_presets(tree), record);
+  sim::add_file_warnings(job.scenario, record);
   record.saved_for = sim::found_of(job.scenario).broke;
 }
 
@@ -175,7 +175,6 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
                  asks_for(command, picture_formats()) ? &events : nullptr, packets);
     RunRecord& record = found.record;
     add_origin(job, record);
-    for (const DeclaredDiagnosis& warning : job.scenario.warnings()) record.warn(warning);
     if (code) note_changes_since_saved(job, code->hashes(), record);
     if (job.trials == 1 || needs_cause(command, record, explained))
       explain_trial(command, job, record);

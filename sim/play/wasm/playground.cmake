@@ -31,8 +31,9 @@ function(wasm_library name folder)
 endfunction()
 wasm_library(rejoin_scenario sim/scenario *)
 wasm_library(rejoin_explore sim/explore explain/* shrink/* signature trial)
-wasm_library(rejoin_reports reports cause/* diagram metric terminal/page run/failures run/run_page
-  run/page_incident run/page_rows run/page_values run/transactions requests scope shell_word)
+wasm_library(rejoin_reports reports cause/* diagram metric terminal/page run/caveats run/failures
+  run/run_page run/page_faults run/page_incident run/page_rows run/page_values run/transactions
+  requests scope shell_word)
 wasm_library(rejoin_play sim/play *)
 # Small rather than fast, so that the page stays under 4 MB. Only the kernel is left out.
 foreach(library IN ITEMS distributions explore faults history invariants model play protocols reports

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "sim/run/observers/event_rows.hpp"
+#include "sim/system/copy_source.hpp"
+#include "sim/system/running_system.hpp"
 
 namespace rejoin::sim {
 
@@ -10,7 +12,7 @@ EventRecorder::EventRecorder(const RunView& run, RunEvents& events, bool message
     : events_(events),
       messages_(messages),
       world_(run.world),
-      times_(run.world),
+      times_(run.world, ReplicaTimes::kSpansMax, dynamic_cast<const CopySource*>(run.running)),
       cluster_(run, events),
       rows_(std::make_unique<EventRows>(run, events)) {}
 
@@ -101,6 +103,7 @@ void EventRecorder::on_end(const RunRecord& record) {
   events_.spans = times_.spans();
   events_.hidden.spans += times_.joined();
   events_.stores = std::move(times_.stores());
+  events_.power_losses = times_.power_losses();
   rows_->finish();
 }
 

@@ -1,8 +1,11 @@
 #include "sim/run/observers/replica_times.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <variant>
+
+#include "sim/system/copy_source.hpp"
 
 namespace rejoin::sim {
 
@@ -32,10 +35,15 @@ bool holds_data(const std::vector<RunEvents::Held>& held) {
   return !held.empty() && !held.back().origin.is_none();
 }
 
+bool holds_the_same(const RunEvents::Held& a, const RunEvents::Held& b) {
+  if (a.origin != b.origin || a.deleted != b.deleted) return false;
+  return a.contents == b.contents || (a.contents && b.contents && *a.contents == *b.contents);
+}
+
 }  // namespace
 
-ReplicaTimes::ReplicaTimes(const World& world, std::size_t spans_max)
-    : world_(world), spans_max_(spans_max), behind_(world) {
+ReplicaTimes::ReplicaTimes(const World& world, std::size_t spans_max, const CopySource* copies)
+    : world_(world), spans_max_(spans_max), copies_(copies), behind_(world) {
   for (const auto& [id, node] : world.nodes()) {
     spans_.emplace_back();
     join_at_.push_back(2 * spans_max_);
@@ -76,18 +84,49 @@ void ReplicaTimes::absorb(MonotonicTime at, const FactSource& source, const Fact
     undurable_[source.node].push_back({removed->seq, removed->key});
   } else if (const auto* durable = std::get_if<fact::StoreDurable>(&fact)) {
     make_durable(at, source.node, durable->up_to);
-  } else if (changes_process(fact)) {
-    if (source.node.is_none()) return;
-    if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
-      look_at_all_held(at, source.node, Cause::repair);
-      undurable_[source.node].push_back({dropped->seq, {}});
-    } else {
-      // What a process has of its disk is known when it has read it.
-      if (!std::holds_alternative<fact::ProcessStarted>(fact)) undurable_[source.node].clear();
-      look_at_all_held(at, source.node, Cause::crash);
-    }
+  } else if (const auto* hint = std::get_if<fact::HintStored>(&fact)) {
+    store_of(hint->key).hints.push_back({at, source.node, hint->owner, hint->origin});
+  } else if (const auto* ended = std::get_if<fact::HintEnded>(&fact)) {
+    store_of(ended->key)
+        .hints.push_back({at, source.node, ended->owner, ended->origin, ended->how});
+  } else if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    // A page can show every key that a client has named.
+    const Key& key = invoked->operation.key;
+    if (world_.preloaded_write(key) != nullptr) store_of(key);
+  } else if (changes_process(fact) && !source.node.is_none()) {
+    absorb_process(at, source.node, fact);
   }
   if (!source.node.is_none()) claim(source.node, fact);
+}
+
+void ReplicaTimes::absorb_process(MonotonicTime at, NodeId node, const Fact& fact) {
+  if (std::holds_alternative<fact::ProcessStarted>(fact)) return;
+  // The world has a history for each preloaded key that these facts may have changed.
+  if (is_any<fact::DiskWiped, fact::DiskRestored, fact::PartitionDropped, fact::StoreRecovered>(
+          fact)) {
+    for (; histories_seen_ < world_.histories().size(); ++histories_seen_) {
+      const auto& writes = world_.histories()[histories_seen_]->writes;
+      if (!writes.empty() && writes.front().id.client.is_none()) store_of(writes.front().key);
+    }
+  }
+  if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
+    look_at_all_held(at, node, Cause::repair, /*is_running=*/true);
+    undurable_[node].push_back({dropped->seq, {}});
+    return;
+  }
+  undurable_[node].clear();
+  if (std::holds_alternative<fact::StoreRecovered>(fact)) {
+    // Only now is it known which unsynced writes the disk has kept.
+    const auto changed = disk_changed_.extract(node);
+    look_at_all_held(changed ? changed.mapped() : at, node, Cause::crash, /*is_running=*/true);
+    return;
+  }
+  const auto* const crashed = std::get_if<fact::ProcessCrashed>(&fact);
+  if (crashed != nullptr && crashed->lost_power) power_losses_.emplace(node, at);
+  // A process that dies before it has read its disk leaves the store as it was.
+  if (is_any<fact::DiskWiped, fact::DiskRestored>(fact)) disk_changed_.erase(node);
+  disk_changed_.try_emplace(node, at);
+  look_at_all_held(at, node, Cause::crash, /*is_running=*/false);
 }
 
 // A claim is made by one life of a process, and is of what it owns.
@@ -144,39 +183,81 @@ bool ReplicaTimes::claims(NodeId id, bool is_behind) {
 
 // ---- Replicas ------------------------------------------------------------------------------
 
-void ReplicaTimes::look_at_held(MonotonicTime at, NodeId node, const Key& key, Cause cause) {
-  const ShadowRecord* const stored = world_.stored(node, key);
-  RunEvents::Store* const* const known = store_of_.find(key);
-  if (stored == nullptr && (known == nullptr || !(*known)->replicas.contains(node))) return;
-  if (known == nullptr) {
-    auto& [own_key, added] = *stores_.try_emplace(key).first;
-    store_of_[own_key] = &added;
+// The owners of a preloaded key have held it from the start.
+RunEvents::Store& ReplicaTimes::store_of(const Key& key) {
+  if (RunEvents::Store* const* const known = store_of_.find(key)) return **known;
+  auto& [own_key, store] = *stores_.try_emplace(key).first;
+  store_of_[own_key] = &store;
+  store.partition = world_.partition_of_key(own_key);
+  const Operation* const write = world_.preloaded_write(own_key);
+  if (write == nullptr) return store;
+  if (!preloaded_) {
+    preloaded_ = std::make_shared<const RunEvents::Contents>(
+        RunEvents::Contents{.values = std::vector{shown_value(write->value)}});
   }
-  RunEvents::Store& store = known != nullptr ? **known : **store_of_.find(key);
-  store.partition = world_.partition_of_key(key);
-  std::vector<RunEvents::Held>& held = store.replicas[node];
-  const bool had = !held.empty();
-  const RequestId origin = stored == nullptr ? RequestId{} : stored->origin;
-  const bool deleted = stored != nullptr && stored->deleted;
-  if (had && held.back().origin == origin && held.back().deleted == deleted) return;
-  RunEvents::Held next{.from = at,
-                       .to = at,
-                       .origin = origin,
-                       .deleted = deleted,
-                       .cause = cause,
-                       .durable_from = {}};
-  // What is there after a crash, or was read back, is on the disk.
-  if (cause == Cause::crash && !origin.is_none()) next.durable_from = at;
-  if (had) held.back().to = at;
-  if (had && held.back().from == at) {
-    held.back() = next;
-  } else {
-    held.push_back(next);
+  for (const NodeId owner : world_.first_owners(store.partition)) {
+    store.replicas[owner].push_back(
+        {.origin = write->id, .durable_from = MonotonicTime{}, .contents = preloaded_});
   }
+  return store;
 }
 
-void ReplicaTimes::look_at_all_held(MonotonicTime at, NodeId node, Cause cause) {
-  for (const auto& [key, store] : stores_) look_at_held(at, node, key, cause);
+std::shared_ptr<const RunEvents::Contents> ReplicaTimes::contents_of(
+    NodeId node, const Key& key, const std::vector<RunEvents::Held>& before,
+    bool is_running) const {
+  const ShadowRecord* const stored = world_.stored(node, key);
+  RunEvents::Contents out;
+  if (is_running && copies_ != nullptr) out.values = copies_->values_at(node, key);
+  if (stored == nullptr && (!out.values || out.values->empty())) return nullptr;
+  if (stored != nullptr) {
+    out.other_count = stored->others.size();
+    std::copy_n(stored->others.begin(), std::min(out.other_count, RunEvents::Contents::kOthersMax),
+                std::back_inserter(out.others));
+  }
+  if (out.values) {
+    for (Value& each : *out.values) each = shown_value(each);
+  } else if (stored != nullptr && copies_ != nullptr) {
+    // A disk can only have what its node has held before.
+    for (auto each = before.rbegin(); each != before.rend(); ++each) {
+      if (each->contents && each->origin == stored->origin &&
+          each->contents->others == out.others && each->contents->other_count == out.other_count)
+        return each->contents;
+    }
+  }
+  return std::make_shared<const RunEvents::Contents>(std::move(out));
+}
+
+void ReplicaTimes::look_at_held(MonotonicTime at, NodeId node, const Key& key, Cause cause,
+                                bool is_running) {
+  RunEvents::Store& store = store_of(key);
+  // No fact has touched such a key yet.
+  if (preloaded_ && world_.history_of(key) == nullptr && world_.preloaded_write(key) != nullptr)
+    return;
+  const ShadowRecord* const stored = world_.stored(node, key);
+  if (stored == nullptr && !store.replicas.contains(node)) return;
+  std::vector<RunEvents::Held>& held = store.replicas[node];
+  if (!held.empty()) at = std::max(at, held.back().from);
+  RunEvents::Held next{.from = at,
+                       .to = at,
+                       .origin = stored == nullptr ? RequestId{} : stored->origin,
+                       .deleted = stored != nullptr && stored->deleted,
+                       .cause = cause,
+                       .durable_from = {},
+                       .contents = contents_of(node, key, held, is_running)};
+  if (!held.empty() && holds_the_same(held.back(), next)) return;
+  // The contents that a crash has left are on the disk.
+  if (cause == Cause::crash && next.contents) next.durable_from = at;
+  if (!held.empty() && held.back().from == at) held.pop_back();
+  if (!held.empty() && holds_the_same(held.back(), next)) {
+    if (!held.back().durable_from) held.back().durable_from = next.durable_from;
+    return;
+  }
+  if (!held.empty()) held.back().to = at;
+  held.push_back(std::move(next));
+}
+
+void ReplicaTimes::look_at_all_held(MonotonicTime at, NodeId node, Cause cause, bool is_running) {
+  for (const auto& [key, store] : stores_) look_at_held(at, node, key, cause, is_running);
 }
 
 void ReplicaTimes::make_durable(MonotonicTime at, NodeId node, std::uint64_t up_to) {

@@ -6,11 +6,14 @@
 // 3. Spans of a node are joined above twice `spans_max`, down to so many where states allow it.
 // 4. A write is durable from the moment on at which its node says so, until a crash shows what is
 //    left.
+// 5. Values come from the node's own store, and are never derived from the writes. While a node is
+//    down, it holds what it then finds on its disk.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -23,11 +26,15 @@
 
 namespace rejoin::sim {
 
+class CopySource;  // sim/system/copy_source.hpp
+
 class ReplicaTimes {
  public:
   static constexpr std::size_t kSpansMax = 20'000;
 
-  explicit ReplicaTimes(const World& world, std::size_t spans_max = kSpansMax);
+  // `copies` is null if the system cannot show its values.
+  explicit ReplicaTimes(const World& world, std::size_t spans_max = kSpansMax,
+                        const CopySource* copies = nullptr);
 
   // After the world has absorbed the fact.
   void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact);
@@ -40,6 +47,7 @@ class ReplicaTimes {
   // Spans that have gone into others.
   [[nodiscard]] std::uint64_t joined() const { return joined_; }
   [[nodiscard]] std::map<Key, RunEvents::Store>& stores() { return stores_; }
+  [[nodiscard]] const auto& power_losses() const { return power_losses_; }
 
  private:
   using Cause = RunEvents::HeldCause;
@@ -60,14 +68,22 @@ class ReplicaTimes {
 
   void absorb(MonotonicTime at, const FactSource& source, const Fact& fact);
   void claim(NodeId node, const Fact& fact);
-  void look_at_held(MonotonicTime at, NodeId node, const Key& key, Cause cause);
-  void look_at_all_held(MonotonicTime at, NodeId node, Cause cause);
+  void absorb_process(MonotonicTime at, NodeId node, const Fact& fact);
+  RunEvents::Store& store_of(const Key& key);
+  [[nodiscard]] std::shared_ptr<const RunEvents::Contents> contents_of(
+      NodeId node, const Key& key, const std::vector<RunEvents::Held>& before,
+      bool is_running) const;
+  // `is_running`: the node's process has its store in memory.
+  void look_at_held(MonotonicTime at, NodeId node, const Key& key, Cause cause,
+                    bool is_running = true);
+  void look_at_all_held(MonotonicTime at, NodeId node, Cause cause, bool is_running);
   void make_durable(MonotonicTime at, NodeId node, std::uint64_t up_to);
   void take_span(MonotonicTime at, NodeId node);
   [[nodiscard]] bool claims(NodeId node, bool is_behind);
 
   const World& world_;
   std::size_t spans_max_;
+  const CopySource* copies_;
   std::vector<std::vector<RunEvents::NodeSpan>> spans_;
   std::vector<std::size_t> join_at_;  // by node: how many spans are too many
   std::uint64_t joined_ = 0;
@@ -77,6 +93,10 @@ class ReplicaTimes {
   std::uint64_t view_ = 0;  // World::view, when all spans were last taken
   std::map<NodeId, std::deque<Undurable>> undurable_;
   std::map<NodeId, Claim> claims_;
+  std::shared_ptr<const RunEvents::Contents> preloaded_;  // of every preloaded copy
+  std::size_t histories_seen_ = 0;                        // of World::histories
+  std::map<NodeId, MonotonicTime> disk_changed_;          // by a node's last crash, wipe or restore
+  std::set<std::pair<NodeId, MonotonicTime>> power_losses_;
 };
 
 }  // namespace rejoin::sim

@@ -4,13 +4,13 @@
 import type { NodeSpan, RunData } from '../data';
 import type { Store } from '../state';
 import type { Timeline } from '../timeline';
-import { answer, describe, is_up, span_at } from '../condition';
-import { h, s } from '../dom';
+import { describe, is_up, span_at } from '../condition';
+import { h, s, verbatim } from '../dom';
 import { count, moment, plural } from '../format';
-import { copies_of, held_at, type Copies } from './copies';
+import { copies_of, copy_text, held_at, includes, is_merged, type Copies } from './copies';
 import { cut_at } from './cuts';
 import { leaders_of, partition_in_question, reign_at, type Leaders } from './leaders';
-import { end_of, is_read, precedes, story_of } from './story';
+import { end_of, precedes, story_of } from './story';
 
 const NODES_MAX = 12;
 const LOG_LINES = 6;
@@ -19,7 +19,7 @@ const WIDTH = 260;
 
 /** The moment that the page shows until the reader moves the cursor. */
 export function home_moment(run: RunData): number {
-  const { witness, symptom, faults, pins } = story_of(run);
+  const { witness, symptom, faults, pins, period } = story_of(run);
   if (!symptom) return run.virtual_ns;
   // A fault that is over by the time of the symptom tells more while it lasts.
   const is_faulty = (at: number): boolean =>
@@ -27,7 +27,8 @@ export function home_moment(run: RunData): number {
   const is_lively = (at: number): boolean =>
     !!cut_at(run, at) || (!symptom.request && is_faulty(at));
   const moments = [symptom.at, ...(witness ? [end_of(witness)] : []), ...pins.map((pin) => pin.at)];
-  return moments.find(is_lively) ?? symptom.at;
+  const in_view = moments.filter((at) => !period || at <= period[1]);
+  return in_view.find(is_lively) ?? Math.max(...in_view);
 }
 
 interface NodeNow {
@@ -111,28 +112,27 @@ export function cluster(
   let copies: Copies;
   let leaders: Leaders;
 
+  /** Whether the copy has only what the failing write should have replaced. */
+  function is_older(node: number, at: number): boolean {
+    const [held, { write }] = [held_at(copies.held[node], at), story];
+    if (!held?.origin || !write || write.key !== key || write.result !== 'ok' || is_merged(write))
+      return false;
+    const origins = [held.origin, ...(held.others ?? [])];
+    return (
+      at >= end_of(write) &&
+      includes(held, write) === false &&
+      origins.every((id) => precedes(operations.get(id), write))
+    );
+  }
+
   function holding(node: number, at: number): HTMLElement | null {
     if (!key) return null;
-    const held = held_at(copies.held[node], at);
-    if (!held && copies.is_inferred) return h('span', { class: 'sub' }, `${key}: not seen`);
-    const write = operations.get(held?.origin ?? '');
-    const value = !held?.origin
-      ? 'nothing'
-      : held.deleted
-        ? 'tombstone'
-        : write && !is_read(write)
-          ? answer(write)
-          : held.origin;
-    const failing = story.write;
-    const is_old =
-      failing?.key === key &&
-      failing.result === 'ok' &&
-      at >= end_of(failing) &&
-      precedes(write, failing);
+    const is_unknown = copies.is_inferred && !held_at(copies.held[node], at);
+    const is_old = is_older(node, at);
     return h(
       'span',
-      { class: is_old ? 'bad' : null },
-      `${key}: ${value}${is_old ? ' (older)' : ''}`,
+      { class: `copy-of ${is_unknown ? 'sub' : is_old ? 'bad' : ''}` },
+      verbatim(`${key}: ${copy_text(copies, operations, node, at)}${is_old ? ' (older)' : ''}`),
     );
   }
 
@@ -142,8 +142,13 @@ export function cluster(
     const state = !span || !is_up(span) ? 'down' : span.state === 'evicted' ? 'not a member' : null;
     const copy = holding(index, at);
     const faults = (run.faults ?? []).filter(
-      ({ nodes, from, to }) =>
-        !state && from <= at && at < to && nodes.length === 1 && nodes[0] === run.hosts[index],
+      ({ nodes, from, to, stops_nodes }) =>
+        !state &&
+        !stops_nodes &&
+        from <= at &&
+        at < to &&
+        nodes.length === 1 &&
+        nodes[0] === run.hosts[index],
     );
     const words = [
       ...faults.map((each) => `fault: ${each.fault}`),
@@ -176,7 +181,7 @@ export function cluster(
           'p',
           { title: line.text },
           h('span', { class: 'sub' }, `${moment(line.at)} ${line.node ?? ''} `),
-          line.text,
+          verbatim(line.text),
         ),
       ),
       run.hidden.log
@@ -259,6 +264,7 @@ export function cluster(
         key &&
           run.system &&
           copies.is_inferred &&
+          !copies.unknown &&
           'Values are as last seen in files, messages or reads.',
         run.nodes.length > shown.length &&
           `${count(run.nodes.length - shown.length)} more nodes are not drawn.`,

@@ -7,7 +7,7 @@ export interface Cause {
   text: string;
   /** `text` in pieces. A piece is the clause of a link, or stands between such clauses. */
   parts?: { text: string; link?: CauseLink }[];
-  /** The labels of the steps that it names. */
+  /** The labels of the steps that it names, or whose effects it describes. */
   steps?: string[];
   /** When the failure became visible. Its checker may have noticed it only later. */
   at?: number;
@@ -24,6 +24,10 @@ export interface CauseLink {
   at: number | null;
   until: number | null;
   hosts: string[];
+  /** The time that its words are about, if it has one. */
+  moment: number | null;
+  /** The hosts that act in its words. null: it goes on about those of the clause before it. */
+  subjects: string[] | null;
   steps: string[];
   request: string | null;
   partition: string | null;
@@ -49,6 +53,8 @@ export interface Fault {
   to: number;
   /** Those that it may impair. */
   nodes: string[];
+  /** It takes nodes down, so it does not impair one that is up. */
+  stops_nodes?: boolean;
 }
 
 /** A period in which a node believed that it led. */

@@ -123,6 +123,7 @@ export class Lanes {
       if (
         !span ||
         fault.from === fault.to ||
+        fault.stops_nodes ||
         fault.nodes.length > Math.max(1, this.run.nodeCount - 1)
       )
         continue;

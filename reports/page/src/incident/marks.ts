@@ -115,6 +115,7 @@ const TABLE = {
   answer: ['this node shows the failure', arrow('bad', [])],
   request: ['event in the cause', point(circle(4.5), null, 'ink', true)],
   stored: ['has the write', point(circle(4.5), 'accent', null, true)],
+  hint: ['keeps the write as a hint', point('M-4-4h8v8h-8z', 'accent', null, true)],
   lost: ['lacks or loses the write', point(cross(4.5), null, 'bad', true)],
   symptom: ['symptom', (ctx, x, y, w, h) => box('bad')(ctx, x + w / 2 - 0.75, y, 1.5, h, 0)],
   pin: ['link of the cause', point(circle(7), 'flag', null)],

@@ -17,7 +17,8 @@ export interface Style {
 export class Painter {
   readonly used = new Set<Mark>();
   readonly boxes = new Boxes();
-  readonly labels: { text: string; left: number; right: number; y: number }[] = [];
+  /** `own` is the position of a pin's moment. */
+  readonly labels: { text: string; left: number; right: number; y: number; own?: number }[] = [];
   private readonly texts: (() => void)[] = [];
   private readonly tips: { x: number; y: number; w: number; h: number; text: string }[] = [];
 

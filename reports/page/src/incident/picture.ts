@@ -103,7 +103,7 @@ export function picture(
     axis: () => linear,
     height: () => bottom,
     gutter: (width) => (width < 600 ? 60 : 72),
-    draw(ctx, svg, scale) {
+    draw(ctx, svg, scale, cursor) {
       painter = new Painter(ctx, scale);
       if (faults.height) row_name(ctx, 'faults', TOP + 11, scale.left - 6);
       if (plot.height && story.symptom) row_name(ctx, 'clients', story_top + 10, scale.left - 6);
@@ -112,8 +112,13 @@ export function picture(
       lanes.draw(painter, leaders());
       layer.draw(painter, plot_top, bottom, store.state.pick);
       lanes.label(painter, leaders());
+      cursor();
       painter.finish();
       add_targets(svg, scale);
+      for (const [number, y] of layer.pin_rows)
+        svg.append(
+          s('rect', { 'data-pin-row': number, y: y - 8, width: 1, height: 16, fill: 'none' }),
+        );
       overview.draw(scale);
       if (steps.some((each) => painter!.span(each.at, each.at))) painter.used.add('step');
       if (!shared || store.state.cursor !== null) painter.used.add('cursor');

@@ -3,6 +3,7 @@
 
 import type { Cause, CauseLink, Fault, Operation, RunData, Violation } from '../data';
 import { answer } from '../condition';
+import { moment } from '../format';
 
 export type Period = [from: number, to: number];
 
@@ -13,8 +14,6 @@ export interface Pin {
   /** Indices of nodes. Without any, the pin belongs to `fault`, or else to the clients. */
   nodes: number[];
   fault?: Fault;
-  /** Its link says that the nodes had the write, but not since when. */
-  is_of_copies?: boolean;
   text: string;
 }
 
@@ -43,7 +42,7 @@ export interface Story {
   pins: Pin[];
   /** By the index of a part of the cause. */
   pin_of: (Pin | undefined)[];
-  /** From the first cause to the symptom. */
+  /** From the first cause to the symptom, or to the last event if a check follows much later. */
   period?: Period;
 }
 
@@ -71,56 +70,62 @@ function request_of(run: RunData, id: string | null | undefined): Request | unde
   );
 }
 
-/** These links describe the read that showed the failure, and have no time of their own. */
-const OF_THE_READ = /^(read-|not-owner$|first-copy|answered|deposed-reader|trusted-lease)/;
+type Place = Omit<Pin, 'number' | 'text'>;
 
-function place_of(
-  run: RunData,
-  link: CauseLink,
-  symptom: number,
-  before?: Pin,
-): Omit<Pin, 'number' | 'text'> {
-  const nodes = link.hosts.flatMap((host) => {
+/** A link that has no time, such as `Before that failover`, has no place either. */
+function place_of(run: RunData, link: CauseLink, before?: Place): Place | undefined {
+  const fault = run.faults?.find((each) => link.steps.includes(each.label));
+  const request = request_of(run, link.request);
+  const at = link.moment ?? fault?.from ?? (request?.is_read ? end_of(request) : undefined);
+  if (at === undefined) return undefined;
+  if (!link.subjects && before?.at === at) return before;
+  const nodes = (link.subjects ?? link.hosts).flatMap((host) => {
     const index = run.hosts.indexOf(host);
     return index >= 0 && index < run.nodeCount ? [index] : [];
   });
-  const fault = run.faults?.find((each) => link.steps.includes(each.label));
-  const request = request_of(run, link.request);
-  const at =
-    link.at ??
-    (OF_THE_READ.test(link.kind) ? symptom : undefined) ??
-    fault?.from ??
-    (request && (!before || !nodes.length) ? end_of(request) : undefined) ??
-    before?.at ??
-    symptom;
-  if (fault && nodes.length === run.nodeCount && nodes.length > 1) return { at, nodes: [], fault };
-  if (nodes.length) return { at, nodes };
-  if (fault) return { at, nodes, fault };
-  return request || !before ? { at, nodes } : { ...before, at };
+  const is_of_all = nodes.length === run.nodeCount && nodes.length > 1;
+  return fault && (is_of_all || !nodes.length) ? { at, nodes: [], fault } : { at, nodes };
 }
 
-function add_pins(run: RunData, story: Story, symptom: number): void {
-  let before: Pin | undefined;
+function add_pins(run: RunData, story: Story): void {
+  let before: Place | undefined;
   for (const { text, link } of story.cause?.parts ?? []) {
-    if (!link) {
+    const place = link && place_of(run, link, before);
+    if (link) before = place;
+    if (!place) {
       story.pin_of.push(undefined);
       continue;
     }
-    const { at, nodes, fault } = place_of(run, link, symptom, before);
-    const is_of_copies = link.at === null && /^(had|applied|value-reached)$/.test(link.kind);
-    before = story.pins.find(
+    const { at, nodes, fault } = place;
+    // Times are printed in milliseconds.
+    let pin = story.pins.find(
       (each) =>
-        Math.abs(each.at - at) < 1e6 &&
+        moment(each.at) === moment(at) &&
         each.fault === fault &&
         String(each.nodes) === String(nodes),
     );
-    if (before) before.text += `; ${text}`;
-    else
-      story.pins.push(
-        (before = { number: story.pins.length + 1, at, nodes, fault, text, is_of_copies }),
-      );
-    story.pin_of.push(before);
+    if (pin) pin.text += `; ${text}`;
+    else story.pins.push((pin = { number: story.pins.length + 1, at, nodes, fault, text }));
+    story.pin_of.push(pin);
   }
+}
+
+/** A check at the end of a run is left out of the view if its wait is this many times the story. */
+const WAIT_RATIO_MAX = 3;
+
+function period_of({ symptom, witness, pins, faults, cause }: Story, at: number): Period {
+  const events = [
+    ...(witness ? [witness.invoked, end_of(witness)] : []),
+    ...pins.map((pin) => pin.at),
+    ...[...faults].map((fault) => fault.from),
+  ];
+  const first = Math.min(at, symptom?.request?.invoked ?? at, ...events);
+  // A cause without events of its own may lie anywhere before the symptom.
+  if (!witness && !(first < at && pins.length)) return [0, at];
+  const ends = (cause?.parts ?? []).flatMap(({ link }) => link?.until ?? []);
+  const last = Math.max(...events, ...ends.filter((until) => until < at));
+  const is_late = !symptom?.request && last > first && at - last > WAIT_RATIO_MAX * (last - first);
+  return [first, is_late ? last : Math.max(at, ...pins.map((pin) => pin.at))];
 }
 
 /** Adds margins, in which the labels of the first and the last event fit. */
@@ -162,18 +167,8 @@ function tell(run: RunData): Story {
   const request = request_of(run, cause?.request ?? shown?.id);
   const says = request?.text ?? (violation ? `${violation.invariant} is violated` : cause!.failure);
   story.symptom = { at, says, request };
-  add_pins(run, story, at);
-  const first = Math.min(
-    request?.invoked ?? at,
-    witness?.invoked ?? at,
-    ...story.pins.map((pin) => pin.at),
-    ...[...story.faults].map((fault) => fault.from),
-  );
-  // A cause without events of its own may lie anywhere before the symptom.
-  story.period = with_margins(
-    [witness || (first < at && story.pins.length) ? first : 0, at],
-    run.virtual_ns,
-  );
+  add_pins(run, story);
+  story.period = with_margins(period_of(story, at), run.virtual_ns);
   return story;
 }
 

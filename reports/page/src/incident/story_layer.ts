@@ -9,7 +9,7 @@ import type { FaultBands } from './fault_bands';
 import type { Lanes } from './lanes';
 import type { LatencyPlot } from './latency_plot';
 import type { Painter } from './painter';
-import { end_of, type Request, type Story } from './story';
+import { end_of, type Pin, type Request, type Story } from './story';
 import { write_path, type WritePath } from './write_path';
 
 const LINE = 17;
@@ -28,6 +28,8 @@ export class StoryLayer {
   private readonly path: WritePath;
   private readonly write_y: number;
   private readonly symptom_y: number;
+  /** By the number of a pin, the first row in which the last frame has it. */
+  readonly pin_rows = new Map<number, number>();
 
   /** `top` is that of its own rows, which lie between the clients and the nodes. */
   constructor(
@@ -51,25 +53,41 @@ export class StoryLayer {
     if (symptom.request) this.draw_answer(painter, symptom.request, symptom.at);
     else if (violation?.node && is_shown(symptom.at))
       this.draw_report(painter, violation.node, symptom.at);
-    for (const { node, at, has_write, says } of this.path.stations.filter((each) =>
+    for (const { node, at, has_write, is_hint, says } of this.path.stations.filter((each) =>
       is_shown(each.at),
     )) {
       const y = this.parts.lanes.bar_y(node);
-      painter.mark(has_write ? 'stored' : 'lost', x(at), y);
+      painter.mark(!has_write ? 'lost' : is_hint ? 'hint' : 'stored', x(at), y);
       painter.boxes.block(x(at) - 7, y - 6, x(at) + 7, y + 6);
       painter.tip(x(at) - 7, y - 7, 14, 14, `${this.run.hosts[node]} ${says} at ${moment(at)}`);
     }
 
+    const pins = this.draw_pins(painter, picked);
     const style = { is_bold: true, ground: 'page' };
+    // A label stands beside its mark, and beside the pins that are next to that.
+    const label = (text: string, at: number, y: number, ink: string): void => {
+      const near = pins.filter((pin) => pin.y === y && Math.abs(pin.x - at) < 4 * PIN);
+      const after = Math.max(at, ...near.map((pin) => pin.x + 2));
+      const before = Math.min(at, ...near.map((pin) => pin.x - 2));
+      const all = pins.filter((pin) => pin.y === y).map((pin) => pin.x + 2);
+      [after, before, Math.max(at, ...all)].some((each) =>
+        painter.label_beside(text, each, y, { ...style, ink }),
+      );
+    };
     if (witness && is_shown(witness.invoked)) {
       const at = x(witness.invoked);
       painter.mark('request', at, this.write_y);
-      painter.label_beside(witness.text, at, this.write_y, { ...style, ink: 'accent' });
       painter.boxes.block(at - 6, this.write_y - 6, at + 6, this.write_y + 6);
+      label(witness.text, at, this.write_y, 'accent');
     }
-    if (is_shown(symptom.at))
-      painter.label_beside(symptom.says, x(symptom.at), this.symptom_y, { ...style, ink: 'bad' });
-    this.draw_pins(painter, picked);
+    if (is_shown(symptom.at)) label(symptom.says, x(symptom.at), this.symptom_y, 'bad');
+    else if (symptom.at > painter.scale.to)
+      label(
+        `at ${moment(symptom.at)}: ${symptom.says} →`,
+        painter.scale.width,
+        this.symptom_y,
+        'bad',
+      );
     // A loss matters more than the copy before it.
     for (const { node, at, has_write, says } of this.path.stations.toSorted(
       (a, b) => +a.has_write - +b.has_write,
@@ -122,54 +140,74 @@ export class StoryLayer {
     painter.boxes.block(x - 7, y - 6, x + 7, y + 6);
   }
 
-  private draw_pins(painter: Painter, picked: string | null): void {
+  /** The rows in which a pin is drawn. */
+  private rows_of(pin: Pin): number[] {
+    if (pin.nodes.length) return pin.nodes.map(this.parts.lanes.role_y);
+    const band = pin.fault && this.parts.faults.middle_of(pin.fault);
+    return [band ?? (pin.at === this.story.symptom?.at ? this.symptom_y : this.write_y)];
+  }
+
+  /** Pins that would overlap stand side by side in order of time, with a line to their moment. */
+  private draw_pins(painter: Painter, picked: string | null): { x: number; y: number }[] {
     const { ctx, scale } = painter;
-    const { faults, lanes } = this.parts;
-    for (const pin of this.story.pins) {
-      const span = painter.span(pin.at, pin.at);
-      if (!span) continue;
-      const band = pin.fault && faults.middle_of(pin.fault);
-      const client_y = pin.at === this.story.symptom?.at ? this.symptom_y : this.write_y;
-      const on_lane = (node: number): number[] => {
-        const copy =
-          pin.is_of_copies &&
-          this.path.stations.find((each) => each.node === node && each.has_write);
-        return [copy ? scale.x(copy.at) : span[0], lanes.role_y(node)];
-      };
-      for (const [own, row] of pin.nodes.length
-        ? pin.nodes.map(on_lane)
-        : [[span[0], band ?? client_y]]) {
-        // Pins of one moment stand side by side. If a label fills their row, they move above it.
-        const places = [row, row - LINE, row - 2 * LINE].flatMap((y) =>
-          [0, 1, 2, -1, -2, 3, -3, 4, -4].map((n) => [
-            own + (band ? PIN : 0) + (2 * PIN + 1) * n,
-            y,
-          ]),
-        );
-        const place = places.find(
-          ([x, y]) =>
-            x + PIN >= scale.left &&
-            x + PIN <= scale.width &&
-            painter.boxes.take(x - PIN, y - 7, x + PIN, y + 7),
-        );
-        if (!place) continue;
-        const [x, y] = place;
-        painter.labels.push({ text: `#${pin.number}`, left: x - PIN, right: x + PIN, y });
-        painter.tip(x - PIN, y - PIN, 2 * PIN, 2 * PIN, pin.text);
-        painter.later(() => {
-          if (picked === `pin-${pin.number}`) {
-            ctx.fillStyle = colour('accent');
-            ctx.beginPath();
-            ctx.arc(x, y, PIN + 3, 0, 7);
-            ctx.fill();
-          }
-          painter.mark('pin', x, y);
-          ctx.font = font(10.5, 700);
-          ctx.textAlign = 'center';
-          ctx.fillStyle = colour('flag-ink');
-          ctx.fillText(String(pin.number), x, y + 0.5);
-        });
+    const rows = new Map<number, Pin[]>();
+    for (const pin of this.story.pins.toSorted((a, b) => a.at - b.at)) {
+      if (!painter.span(pin.at, pin.at)) continue;
+      for (const y of this.rows_of(pin)) rows.set(y, [...(rows.get(y) ?? []), pin]);
+    }
+    const placed = [...rows].flatMap(([y, pins]) => {
+      const own = pins.map((pin) => scale.x(pin.at));
+      const xs = spread(own, 2 * PIN + 1, scale.left, scale.width - PIN);
+      return pins.map((pin, i) => ({ pin, x: xs[i], y, own: own[i] }));
+    });
+    this.pin_rows.clear();
+    for (const { pin, x, y, own } of placed) {
+      if (!this.pin_rows.has(pin.number)) this.pin_rows.set(pin.number, y);
+      painter.boxes.block(x - PIN, y - 7, x + PIN, y + 7);
+      painter.labels.push({ text: `#${pin.number}`, left: x - PIN, right: x + PIN, y, own });
+      painter.tip(x - PIN, y - PIN, 2 * PIN, 2 * PIN, `${moment(pin.at)}: ${pin.text}`);
+      painter.later(() => {
+        ctx.strokeStyle = colour('flag');
+        ctx.beginPath();
+        ctx.moveTo(x, y + 6);
+        ctx.lineTo(own, y + PIN + 3);
+        ctx.lineTo(own, y + PIN + 6);
+        ctx.stroke();
+        if (picked === `pin-${pin.number}`) {
+          ctx.fillStyle = colour('accent');
+          ctx.beginPath();
+          ctx.arc(x, y, PIN + 3, 0, 7);
+          ctx.fill();
+        }
+        painter.mark('pin', x, y);
+        ctx.font = font(10.5, 700);
+        ctx.textAlign = 'center';
+        ctx.fillStyle = colour('flag-ink');
+        ctx.fillText(String(pin.number), x, y + 0.5);
+      });
+    }
+    return placed;
+  }
+}
+
+/** Moves ascending positions as little as possible, so that they are `gap` apart and in bounds. */
+function spread(wanted: number[], gap: number, least: number, most: number): number[] {
+  const groups: { first: number; count: number; sum: number }[] = [];
+  for (const x of wanted) {
+    let [count, sum] = [1, x];
+    for (;;) {
+      const width = (count - 1) * gap;
+      const first = Math.max(least, Math.min(most - width, sum / count - width / 2));
+      const last = groups.at(-1);
+      if (!last || last.first + last.count * gap <= first) {
+        groups.push({ first, count, sum });
+        break;
       }
+      groups.pop();
+      [count, sum] = [count + last.count, sum + last.sum];
     }
   }
+  return groups.flatMap(({ first, count }) =>
+    Array.from({ length: count }, (_, i) => first + i * gap),
+  );
 }

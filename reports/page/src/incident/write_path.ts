@@ -1,14 +1,17 @@
 // The path of the failing write until the symptom: the messages that carried it, and what each node
 // did with it.
 
-import type { Held, Hop, Operation, RunData } from '../data';
-import { copies_of } from './copies';
+import type { Held, HintEvent, Hop, Operation, RunData } from '../data';
+import { name_list } from '../format';
+import { copies_of, includes, is_merged } from './copies';
 import { end_of, precedes, type Story } from './story';
 
 export interface Station {
   node: number;
   at: number;
   has_write: boolean;
+  /** The node keeps it only for another one. */
+  is_hint?: boolean;
   says: string;
 }
 
@@ -42,13 +45,17 @@ function stations_of(
   return held.flatMap((all, node): Station[] => {
     const name = run.hosts[node];
     const spans = all.filter((each) => each.from <= until && each.to >= write.invoked);
-    const has_it = (each: Held): boolean => each.origin === write.id;
+    const has_it = (each: Held): boolean => includes(each, write) === true;
     // A concurrent write, or one that the page omits, may rightly replace it.
+    // Only a counter shows for certain that it lacks a change.
+    const may_replace = (id: string): boolean =>
+      is_merged(write) ? write.kind !== 'increment' : !precedes(operations.get(id), write);
     const is_newer = (each: Held): boolean =>
       each.origin !== null &&
       each.from > write.invoked &&
       !has_it(each) &&
-      !precedes(operations.get(each.origin), write);
+      (includes(each, write) === undefined ||
+        [each.origin, ...(each.others ?? [])].some(may_replace));
     // Without tombstones, a delete leaves nothing behind that names it.
     const first = spans.findIndex(
       (each) =>
@@ -78,10 +85,33 @@ function stations_of(
     const out = [{ node, at: spans[first].from, has_write: true, says }];
     for (let i = first + 1; i < spans.length && !is_newer(spans[i]) && out.length < 5; ++i) {
       const has_write = has_it(spans[i]);
+      if (has_write === has_it(spans[i - 1])) continue;
       const change = has_write ? 'gets it again' : loss_text(spans[i], spans[i - 1]);
       out.push({ node, at: spans[i].from, has_write, says: change });
     }
     return out;
+  });
+}
+
+/** The hints of one holder that begin together, or end together and alike, share a station. */
+function hint_stations(run: RunData, write: Operation, until: number): Station[] {
+  const hints = run.stores.find((each) => each.key === write.key)?.hints ?? [];
+  const groups: HintEvent[][] = [];
+  for (const hint of hints.filter((each) => each.write === write.id && each.at <= until)) {
+    const group = groups.find(
+      ([first]) =>
+        first.holder === hint.holder && first.end === hint.end && hint.at - first.at < 1e6,
+    );
+    if (group) group.push(hint);
+    else groups.push([hint]);
+  }
+  return groups.map((group) => {
+    const [{ holder, at, end }] = group;
+    const owners = name_list(group.map((each) => each.owner).sort());
+    const is_lost = end !== null && end !== 'delivered';
+    const verb = end === null ? 'stores a' : is_lost ? 'drops the' : 'delivers the';
+    const says = `${verb} hint for ${owners}`;
+    return { node: run.hosts.indexOf(holder), at, has_write: !is_lost, is_hint: true, says };
   });
 }
 
@@ -99,6 +129,7 @@ export function write_path(run: RunData, story: Story): WritePath {
       arrived: invoked,
       fate: 'delivered',
     });
-  const stations = write ? stations_of(run, story, write, hops, symptom.at) : [];
-  return { hops, stations };
+  if (!write) return { hops, stations: [] };
+  const copies = stations_of(run, story, write, hops, symptom.at);
+  return { hops, stations: [...copies, ...hint_stations(run, write, symptom.at)] };
 }

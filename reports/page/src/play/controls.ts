@@ -1,6 +1,6 @@
 // The controls of a scenario, as the simulator has listed them, and the choice of strategies.
 
-import { h } from '../dom';
+import { h, prose } from '../dom';
 import { changed, value_of, type Chosen } from './choice';
 import { field, type Field } from './field';
 import { HOLE, type Catalogue, type Control, type Group, type Outline } from './protocol';
@@ -34,7 +34,7 @@ function section(title: string, open: boolean, chosen: Chosen, note = '') {
         element.append(h('p', { class: 'note' }, 'Edit the other steps in the Text tab.'));
     }
     groups.forEach((group, i) => {
-      rows[i].says.textContent = group.says;
+      rows[i].says.replaceChildren(...prose(group.says));
       group.controls.forEach((control, j) => rows[i].fields[j].update(control));
     });
   }
@@ -125,9 +125,10 @@ function strategy(chosen: Chosen, { mechanisms, presets }: Catalogue) {
     update({ groups, system }: Outline): void {
       element.hidden = system !== '';
       const used = groups.filter((group) => group.section === 'sync');
-      says.textContent = used.length
+      const text = used.length
         ? `${used.map((group) => `${group.title}: ${group.says}`).join('. ')}.`
         : 'Missed writes are never repaired. Choose rejoin-sync or merkle to repair them.';
+      says.replaceChildren(...prose(text));
     },
   };
 }

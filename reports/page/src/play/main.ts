@@ -70,9 +70,9 @@ export async function start(module: WebAssembly.Module): Promise<void> {
   function replay(): void {
     const [was, is] = [wanted.choice, chosen.now];
     if (is.file !== was.file || (is === chosen.first && is !== was)) store.forget();
-    if (value_of(is, 'sync') !== value_of(was, 'sync')) store.set({ pick: null });
+    if (value_of(is, 'sync') !== value_of(was, 'sync')) store.set({ run: null, pick: null });
     if (is.versus !== was.versus)
-      store.set({ pick: null, view: is.versus === null ? 'strip' : 'versus' });
+      store.set({ run: null, pick: null, view: is.versus === null ? 'strip' : 'versus' });
     wanted = { choice: is, messages: stage.shows_messages };
     stage.begin();
     replays.want(wanted);

@@ -1,6 +1,6 @@
 // Where things are changed: by controls, as text, or by a search; and the list of what was changed.
 
-import { button, h, redraw } from '../dom';
+import { button, h, redraw, prose } from '../dom';
 import type { Chosen } from './choice';
 import { controls } from './controls';
 import { editor } from './editor';
@@ -101,7 +101,7 @@ export function panel(module: WebAssembly.Module, chosen: Chosen, catalogue: Cat
     update(newer: Outline): void {
       outline = newer;
       sliders.update(outline);
-      notes.textContent = outline.notes.map((note) => `Note: ${note}.`).join(' ');
+      notes.replaceChildren(...prose(outline.notes.map((note) => `Note: ${note}.`).join(' ')));
       mark([]);
     },
   };

@@ -11,7 +11,7 @@ import type { Problem } from './protocol';
 import { versus } from './versus';
 
 const MESSAGES = 'spacetime';
-/** As the state's `pick`: the views of one run are of the second strategy. */
+/** As the state's `run`: the views of one run are of the second strategy. */
 const SECOND = 'versus';
 const SLOW_MS = 300; // a run that ends sooner is not announced
 
@@ -38,7 +38,7 @@ export class Stage {
   ) {
     this.report.store.listen(() => {
       const { drawn } = this;
-      if (drawn && drawn.second !== (this.report.store.state.pick === SECOND))
+      if (drawn && drawn.second !== (this.report.store.state.run === SECOND))
         this.draw(drawn.runs, drawn.with_messages);
     });
     this.running = h('p', { class: 'running', hidden: true }, this.far, button('Stop', stop));
@@ -102,13 +102,14 @@ export class Stage {
 
   draw(runs: RunData[], with_messages: boolean): void {
     const { store } = this.report;
-    this.drawn = { runs, with_messages, second: store.state.pick === SECOND };
+    this.drawn = { runs, with_messages, second: store.state.run === SECOND };
     let run = runs.at(this.drawn.second ? -1 : 0)!;
     const tabs = run_tabs(run).map((tab): Tab =>
       tab.id === MESSAGES && !with_messages ? { ...tab, make: recording } : tab,
     );
     if (runs.length > 1) {
-      const look_at = (index: number): void => store.set({ pick: index ? SECOND : null });
+      const look_at = (index: number): void =>
+        store.set({ run: index ? SECOND : null, pick: null });
       tabs.push({ id: 'versus', title: 'Compare', make: () => versus(runs, store, look_at) });
       run = { ...run, scenario: `${run.scenario} with ${run.sync}` };
     }

@@ -6,6 +6,7 @@ import type { View } from '../view';
 import { h } from '../dom';
 import { metric } from '../format';
 import { framed, plain_table, titled_row } from '../table';
+import { run_warnings } from '../incident/headline';
 import { worst_of } from '../incident/lanes';
 import { Legend } from '../incident/legend';
 import { picture } from '../incident/picture';
@@ -58,6 +59,7 @@ export function versus(runs: RunData[], store: Store, look_at: (index: number) =
         h('p', {}, run.says),
         h('button', { type: 'button', class: 'quiet', onclick }, 'details →'),
       ),
+      run_warnings(run),
       strips[i].timeline.element,
     ];
   });

@@ -13,10 +13,6 @@ import { checkup, checkup_totals } from './checkup';
 import { regressions } from './history';
 import { searches, strikes } from './guidance';
 
-/** What stands between two backticks as code. */
-const with_code = (text: string): (string | HTMLElement)[] =>
-  text.split('`').map((part, i) => (i % 2 ? h('code', {}, part) : part));
-
 export const campaign: Make<CampaignData> = (data) => {
   const rate = h('div', { class: 'plot' });
   const planted = h('div', { class: 'plot' });
@@ -173,9 +169,7 @@ export const campaign: Make<CampaignData> = (data) => {
               : 'No failures',
       ),
       data.why_inconclusive ? h('p', {}, `No verdict, because ${data.why_inconclusive}.`) : null,
-      ...(data.warnings ?? []).map((line) =>
-        h('p', {}, h('b', {}, 'Warning: '), ...with_code(line)),
-      ),
+      ...(data.warnings ?? []).map((line) => h('p', {}, h('b', {}, 'Warning: '), line)),
       ...failure_articles(data, data.failures),
       ...replayed_articles(data, data.replayed),
       ...other_files(data),
@@ -195,7 +189,7 @@ export const campaign: Make<CampaignData> = (data) => {
         ? h(
             'dl',
             { class: 'unreached' },
-            ...unreached.flatMap((u) => [h('dt', {}, u.what), h('dd', {}, ...with_code(u.how))]),
+            ...unreached.flatMap((u) => [h('dt', {}, u.what), h('dd', {}, u.how)]),
           )
         : null,
       data.planted.length ? h('h2', {}, 'Seeds needed to find each planted bug') : null,

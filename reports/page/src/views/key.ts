@@ -11,7 +11,7 @@ import { linear, make_axis, type Axis } from '../axis';
 import { is_up } from '../condition';
 import { h, s } from '../dom';
 import { count, duration, moment, outcome, plural, sentence } from '../format';
-import { copies_of } from '../incident/copies';
+import { copies_of, held_text } from '../incident/copies';
 import { end_of, proof_of, with_margins, type Period } from '../incident/story';
 import { fit_text, hatch, row_name } from '../paint';
 import { framed, plain_table } from '../table';
@@ -87,6 +87,7 @@ export const key_life: Make<RunData> = (run, store) => {
   let folded: Operation[] = [];
   let home: Period | undefined;
   let is_inferred = false;
+  let unknown: string | undefined;
   let clients: {
     name: string;
     operations: Operation[];
@@ -114,7 +115,7 @@ export const key_life: Make<RunData> = (run, store) => {
         ? with_margins([Math.min(...ends), Math.max(...ends)], run.virtual_ns)
         : undefined;
     const copies = copies_of(run, key);
-    is_inferred = copies.is_inferred;
+    ({ is_inferred, unknown } = copies);
     // In a large cluster, most nodes have nothing to do with the key.
     const asked = new Set([...few].map((op) => op.via));
     replicas = run.nodes
@@ -184,7 +185,7 @@ export const key_life: Make<RunData> = (run, store) => {
           : colour('muted')
         : origin_hue(op.id);
     const text = read
-      ? `${op.kind.replace('-', ' ')}: ${op.value ?? outcome(op.result)}`
+      ? `${op.kind.replace('-', ' ')}: ${op.value === null ? outcome(op.result) : [op.value, ...(op.others ?? [])].join(' and ')}`
       : `${op.kind} ${op.value ?? ''}${op.returned === null ? ': no answer' : ''}`;
     const says = `${op.client} ${op.kind} of ${op.key} (${op.id}), ${moment(op.invoked)} to ${op.returned === null ? 'never' : moment(op.returned)}: ${outcome(op.result)}${op.via ? ` by ${op.via}` : ''}`;
     const from = Math.max(x, scale.left);
@@ -305,11 +306,13 @@ export const key_life: Make<RunData> = (run, store) => {
       const [down] = falls;
       const until = down ? clip(down.from) : scale.right;
       ctx.fillStyle = colour('muted');
-      const text = is_inferred ? 'no value seen' : 'no copy';
+      const text = unknown ?? (is_inferred ? 'no value seen' : 'no copy');
       if (until - scale.left > 90) ctx.fillText(text, scale.left + 8, y + height / 2 + 0.5);
       const back = clip(life?.spans.at(-1)?.from ?? 0);
       if (!down || back <= clip(down.from)) return;
-      ctx.fillStyle = colour('bad');
+      // Only a stale read shows that the node should have had a copy.
+      if (!is_inferred && all.some((op) => op.stale && op.via === replica.node))
+        ctx.fillStyle = colour('bad');
       fit_text(ctx, text, back + 8, y + height / 2 + 0.5, scale.right - back - 10);
     }
   }
@@ -400,9 +403,12 @@ export const key_life: Make<RunData> = (run, store) => {
           if (invoked >= scale.from && invoked <= scale.to)
             ctx.fillRect(scale.x(invoked), y, 1.5, 10);
       }
-      hidden.textContent = left_out
-        ? `${count(left_out)} more operations are in view: zoom in to see them.`
-        : '';
+      hidden.textContent = [
+        left_out && `${count(left_out)} more operations are in view: zoom in to see them.`,
+        unknown && shown && `The copies of ${shown} are ${unknown}.`,
+      ]
+        .filter(Boolean)
+        .join(' ');
       replicas.forEach((replica, i) => {
         row_name(ctx, replica.node, replicas_y + i * REPLICA + (REPLICA - 14) / 2, scale.left - 6);
         draw_replica(ctx, scale, replica, replicas_y + i * REPLICA);
@@ -414,15 +420,16 @@ export const key_life: Make<RunData> = (run, store) => {
       if (!replica || x < scale.left || y < replicas_y) return null;
       const at = scale.t(x);
       const held = replica.held.find((v) => v.from <= at && at < v.to);
+      if (unknown) return `${replica.node}: its copies of ${shown} are ${unknown}`;
       if (!held?.origin)
         return `${replica.node} at ${moment(at)}: no copy of ${shown}${
           is_inferred ? ' was seen' : ''
         }`;
       const durable =
         held.durable_from === null
-          ? 'never synced to disk'
+          ? `${is_inferred ? 'not seen to be' : 'never'} synced to disk`
           : `synced to disk after ${duration(held.durable_from - held.from)}`;
-      return `${replica.node} at ${moment(at)}: ${held.deleted ? 'the tombstone of ' : ''}${
+      return `${replica.node} at ${moment(at)}: ${held_text(held, by_id)}, last changed by ${
         held.origin
       }, since ${moment(held.from)}, ${
         is_inferred ? 'as last seen' : CAUSES[held.cause]

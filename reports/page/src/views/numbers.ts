@@ -3,14 +3,20 @@
 import type { RunData } from '../data';
 import type { Make } from '../view';
 import { command, h } from '../dom';
-import { metric } from '../format';
+import { count, metric } from '../format';
 import { has_violations_tab, violation_list } from './violations';
 
 const GROUPS: [string, RegExp][] = [
-  ['Staleness', /stale|missing|resurrect|lost|phantom|converged|min_copies|conflicts/],
+  ['Staleness', /stale|missing|non_owner|resurrect|lost|phantom|converged|min_copies|conflicts/],
   ['Operations', /operation|latency|unavailable|acknowledged/],
   ['Repair', /repair|hint|hook|tombstone/],
   ['Messages', /message|bytes|elections|members|maps|rebalance/],
+];
+
+/** The timeline has the same number, which three metrics divide. */
+const total = (stale: number): HTMLElement[] => [
+  h('dt', {}, 'stale reads'),
+  h('dd', { class: stale ? null : 'zero' }, count(stale)),
 ];
 
 export const numbers: Make<RunData> = (run, store) => {
@@ -23,6 +29,7 @@ export const numbers: Make<RunData> = (run, store) => {
       h(
         'dl',
         {},
+        ...(title === 'Staleness' && run.reads ? total(run.reads.stale) : []),
         ...names.flatMap((name) => [
           h('dt', { title: name }, run.metric_words[name]),
           h('dd', { class: run.metrics[name] ? null : 'zero' }, metric(name, run.metrics[name])),

@@ -10,7 +10,7 @@ import { h } from '../dom';
 import { count, moment, plural, sentence } from '../format';
 import { cluster } from '../incident/cluster';
 import { picture } from '../incident/picture';
-import { end_of, is_read, story_of } from '../incident/story';
+import { end_of, story_of } from '../incident/story';
 import { step_table } from './steps';
 
 const CARDS_OPEN = 3;
@@ -44,13 +44,16 @@ function card(run: RunData, store: Store, op: Operation): HTMLElement {
 
 function stale_reads(run: RunData, store: Store): (HTMLElement | null)[] {
   const stale = run.operations.filter((op) => op.stale);
-  if (stale.length === 0) return [];
+  const reads = run.reads ?? { stale: stale.length, all: null };
+  if (reads.stale === 0) return [];
   const list = (from: number, to: number): HTMLElement =>
     h('ol', { class: 'wrong' }, ...stale.slice(from, to).map((op) => card(run, store, op)));
-  const reads = run.hidden.operations ? '' : ` of ${count(run.operations.filter(is_read).length)}`;
   const folded = Math.min(CARDS_MAX, stale.length) - CARDS_OPEN;
   return [
-    h('h2', {}, `Stale reads: ${count(stale.length)}${reads}`),
+    h('h2', {}, `Stale reads: ${count(reads.stale)}${reads.all ? ` of ${count(reads.all)}` : ''}`),
+    reads.stale > Math.min(CARDS_MAX, stale.length)
+      ? h('p', { class: 'note' }, `${count(Math.min(CARDS_MAX, stale.length))} of them are listed.`)
+      : null,
     list(0, CARDS_OPEN),
     folded > 0
       ? h('details', {}, h('summary', {}, `the next ${count(folded)}`), list(CARDS_OPEN, CARDS_MAX))
