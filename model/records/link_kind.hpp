@@ -8,6 +8,16 @@
 namespace rejoin {
 
 enum class PlainKind : std::uint16_t {
+  // A limit was reached.
+  disk_filled_by_repair,
+  disk_filled,
+  only_hints,
+  hint_over_cap,
+  hint_over_window,
+  hint_expired,
+  rate_limit,
+  tombstone_grace,
+
   // A read missed a write, or replicas differ.
   extra_write,
   not_owner,
@@ -19,6 +29,7 @@ enum class PlainKind : std::uint16_t {
   down_without_write,
   not_stored,
   not_member,
+  not_preloaded,
   not_replicated,
   only_in_log,
   sent,
@@ -46,6 +57,15 @@ enum class PlainKind : std::uint16_t {
   not_stored_since,
   stopped_following,
   needs_snapshot,
+  repair_not_begun,
+  pass_period,
+  only_holders,
+  hint_given_up,
+  hints_lost,
+  hint_undelivered,
+  other_replicas,
+  still_repairing,
+  long_repair,
 
   // Leaders and owners changed.
   lossy_failover,
@@ -59,7 +79,6 @@ enum class PlainKind : std::uint16_t {
   asynchronous,
   empty_leader,
   data_wiped,
-  preload_missing,
   diverged_follower,
   lost_role,
   stranded,
@@ -101,6 +120,9 @@ enum class PlainKind : std::uint16_t {
   undelivered_message,
   behind_repair,
   repair_traffic,
+  behind_traffic,
+  bottleneck,
+  overflowed,
 
   // The timeline gives the circumstances.
   answered,
@@ -108,6 +130,7 @@ enum class PlainKind : std::uint16_t {
   with_new_disk,
   lost_files,
   repair_ordered,
+  others,
 
   // Other failures.
   rule_broken,

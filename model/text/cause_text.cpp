@@ -1,6 +1,7 @@
 #include "model/text/cause_text.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <span>
 #include <utility>
@@ -25,6 +26,7 @@ struct Clause {
   CauseLink link;
   std::vector<Clause> below;
   bool has_several_times = false;  // `link.at` is the latest of them.
+  bool has_same_reason = false;    // as the previous sentence, so nothing is left below it
 
   [[nodiscard]] std::string_view pattern() const { return phrase_of(link.kind).pattern; }
   [[nodiscard]] bool prints(std::string_view placeholder) const {
@@ -45,6 +47,32 @@ std::vector<Clause> forest_of(std::span<const CauseLink> links) {
         std::iter_swap(place, place - 1);
     }
   }
+  return out;
+}
+
+// Whether the link's phrase is one of those from `first` to `last`.
+bool is_within(const CauseLink& link, LinkKind first, LinkKind last) {
+  return &phrase_of(link.kind) >= &phrase_of(first) && &phrase_of(link.kind) <= &phrase_of(last);
+}
+
+// ---- The deciding facts come first ----
+
+void take_deciding(std::vector<Clause>& clauses, std::vector<Clause>& taken) {
+  for (auto each = clauses.begin(); each != clauses.end();) {
+    if (is_within(each->link, PlainKind::disk_filled_by_repair, PlainKind::short_timeout)) {
+      taken.push_back(std::move(*each));
+      each = clauses.erase(each);
+    } else {
+      take_deciding((each++)->below, taken);
+    }
+  }
+}
+
+std::vector<Clause> with_deciding_first(std::vector<Clause> clauses) {
+  std::vector<Clause> out;
+  take_deciding(clauses, out);
+  std::ranges::stable_sort(out, {}, [](const Clause& each) { return &phrase_of(each.link.kind); });
+  std::ranges::move(clauses, std::back_inserter(out));
   return out;
 }
 
@@ -130,6 +158,19 @@ void drop_repeats(std::vector<Clause>& clauses, std::vector<Clause>& said) {
   }
 }
 
+// An election often waits for the same nodes as the request that waits for it.
+void refer_to_reasons(std::vector<Clause>& clauses) {
+  for (auto each = clauses.begin(); each != clauses.end(); ++each) {
+    refer_to_reasons(each->below);
+    const std::span<const Clause> before(clauses.begin(), each);
+    if (!each->pattern().starts_with(kFullStop) || before.empty() ||
+        !std::ranges::equal(before, each->below, is_same))
+      continue;
+    each->below.clear();
+    each->has_same_reason = true;
+  }
+}
+
 // ---- Words ----
 
 std::string with_initial(std::string_view words, bool is_capital) {
@@ -141,7 +182,21 @@ std::string with_initial(std::string_view words, bool is_capital) {
 }
 
 std::string hosts_text(const Hosts& hosts) {
-  return join_words(texts_of(hosts, [](Address host) { return to_name(host); }));
+  constexpr std::size_t kNamesMax = 6;
+  std::vector<std::string> names = texts_of(hosts, [](Address host) { return to_name(host); });
+  if (names.size() > kNamesMax + 1) {
+    names.resize(kNamesMax);
+    names.push_back(count_text(hosts.size() - kNamesMax, "other"));
+  }
+  return join_words(names);
+}
+
+std::string settings_text(const std::vector<CitedSetting>& settings) {
+  std::vector<std::string> out;
+  for (const CitedSetting& each : settings) {
+    if (!each.value.empty()) out.push_back('`' + each.path + "` is " + each.value);
+  }
+  return join_words(out);
 }
 
 std::string time_text(const std::optional<MonotonicTime>& time) {
@@ -195,6 +250,7 @@ class SentenceWriter {
     for (const Clause& each : clauses) {
       const std::string_view next = is_list && sentence == sentences_ ? ", and " : kFullStop;
       add(each, &each == &clauses.front() ? first : next);
+      if (each.has_same_reason) parts_.push_back({", for the same reason"});
       add(each.below, &each);
     }
   }
@@ -262,6 +318,7 @@ class SentenceWriter {
     if (name == "name") return link.name;
     if (name == "quote") return link.quote;
     if (name == "setting") return link.settings.empty() ? "" : link.settings.front().path;
+    if (name == "settings") return settings_text(link.settings);
     if (name == "value") return link.settings.empty() ? "" : link.settings.front().value;
     if (name == "step")
       return link.steps.empty() ? "" : " (step " + join(link.steps, ", step ") + ")";
@@ -339,7 +396,8 @@ std::string reruns_text(const FailureCause& cause) {
   if (cause.minimal_sets.size() > 1) {
     return "in reruns, the check as a whole fails with any one of these: " +
            join(sets, ", or ", steps_text) +
-           (sets.size() < cause.minimal_sets.size() ? ", or " + large : "");
+           (sets.size() < cause.minimal_sets.size() ? ", or " + large : "") +
+           (cause.minimal_sets.size() < kMinimalSetsMax ? "" : ", and possibly with others");
   }
   Labels linked;
   Labels others;
@@ -352,11 +410,6 @@ std::string reruns_text(const FailureCause& cause) {
   if (linked.empty()) return confirm + unlinked_text(cause, others);
   return confirm + steps_text(linked) +
          (others.empty() ? "" : ". They also need " + unlinked_text(cause, others));
-}
-
-// Whether the link's phrase is one of those from `first` to `last`.
-bool is_within(const CauseLink& link, LinkKind first, LinkKind last) {
-  return &phrase_of(link.kind) >= &phrase_of(first) && &phrase_of(link.kind) <= &phrase_of(last);
 }
 
 // `acknowledged` is the end of the write, which is when a node that was away has missed it.
@@ -398,10 +451,12 @@ void add_losses(const std::vector<Clause>& clauses, MonotonicTime acknowledged,
 }  // namespace cause_rendering
 
 std::vector<CausePart> cause_parts(const FailureCause& cause) {
-  std::vector<cause_rendering::Clause> clauses = cause_rendering::forest_of(cause.links);
+  std::vector<cause_rendering::Clause> clauses =
+      cause_rendering::with_deciding_first(cause_rendering::forest_of(cause.links));
   cause_rendering::merge_replicas(clauses);
   std::vector<cause_rendering::Clause> said;
   cause_rendering::drop_repeats(clauses, said);
+  cause_rendering::refer_to_reasons(clauses);
   cause_rendering::SentenceWriter writer;
   writer.add(clauses, nullptr);
   std::vector<CausePart> parts = writer.take();

@@ -11,7 +11,12 @@
 
 namespace rejoin {
 
-// Returns the links and the result of the reruns as sentences, without the final full stop.
+// The search for minimal sets stops at this many, so a cause with as many says that it may lack
+// some.
+inline constexpr std::size_t kMinimalSetsMax = 4;
+
+// Returns the links and the result of the reruns as sentences, without the final full stop. The
+// links that name a limit or a deciding setting come first, and the others follow in their order.
 [[nodiscard]] std::string cause_text(const FailureCause& cause);
 
 // A piece of that text. It is either the clause of a link, or what stands between such clauses.

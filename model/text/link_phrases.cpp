@@ -18,6 +18,30 @@ using For = fact::Waiting::For;
 using Reason = fact::FullCopyBegun::Reason;
 
 constexpr LinkPhrase kAll[] = {
+    // These facts decide a failure, so their sentences come first, in this order.
+    {Kind::disk_filled_by_repair, "disk-filled-by-repair",
+     "recovery filled the disk of {hosts} {when} ({settings})", ", after "},
+    {Kind::disk_filled, "disk-filled", "the {disk/disks} of {hosts} filled up {when} ({settings})"},
+    {Kind::only_hints, "only-hints",
+     "the {noun} of {key} was stored only as {a hint/hints} on {hosts}", ", but "},
+    {Kind::hint_over_cap, "hint-over-cap",
+     "{hosts} dropped {its hint/their hints}[ for {peers}] {when}, because {it/each} had too many "
+     "({settings})"},
+    {Kind::hint_over_window, "hint-over-window",
+     "{hosts} stored no hint[ for {peers}] {when}, because the outage had lasted too long "
+     "({settings})"},
+    {Kind::hint_expired, "hint-expired",
+     "{hosts} dropped {its hint/their hints}[ for {peers}] as too old {when} ({settings})"},
+    {Kind::tombstone_grace, "tombstone-grace",
+     "tombstones are kept for only {value} (`{setting}`)"},
+    {Kind::rate_limit, "rate-limit",
+     "the repair of {hosts} was limited to {value} a second (`{setting}`)"},
+    {Kind::unclean_election, "unclean-election",
+     "{hosts} had been out of the in-sync set[ since {at}], and was elected because of `unclean: "
+     "true`"},
+    {Kind::short_timeout, "short-timeout",
+     "`{setting}` is {value}, but a round trip between {hosts} and {peers} takes {duration}"},
+
     // The write that a cause follows, and the read that missed it.
     {how::Write::acknowledged, "write",
      "{client} {wrote} {key} in step {label}[, acknowledged at {until}]", "; "},
@@ -54,6 +78,7 @@ constexpr LinkPhrase kAll[] = {
     {Kind::not_member, "not-member",
      "{hosts} {was not a member/were not members} of the cluster[ from {since}][ until "
      "{until}]{step}, so {it was/they were} not sent the {noun}"},
+    {Kind::not_preloaded, "not-preloaded", "{hosts} did not own {partition} then"},
     {how::Unsent::not_owner, "not-owner-then",
      "{hosts} did not own {partition} at the time of the {noun}, so {it was/they were} not sent "
      "it"},
@@ -82,8 +107,9 @@ constexpr LinkPhrase kAll[] = {
     {DropReason::host_down, "receiver-gone",
      ", but {that node/those nodes} had moved or restarted{step}"},
     {DropReason::too_large, "message-too-large",
-     ", but the network drops messages of that size{step}"},
-    {DropReason::queue_full, "message-overflow", ", but a full queue dropped the message{step}"},
+     ", but the network drops messages of that size[ ({settings})]{step}"},
+    {DropReason::queue_full, "message-overflow",
+     ", but a full queue dropped the message[ ({settings})]{step}"},
     {DropReason::reset, "connection-reset", ", but the connection broke{step}"},
 
     // A replica had the write, and lost it.
@@ -199,7 +225,23 @@ constexpr LinkPhrase kAll[] = {
     {how::Omission::incomplete, "exchange-incomplete",
      "{hosts} had it, but `{name}` ended its exchange without storing it here"},
     {Kind::needs_snapshot, "needs-snapshot",
-     "{it/they} needed a snapshot from the leader, which had compacted its log at {at}"},
+     "{it/they} needed a snapshot from the leader, which had compacted its log at {at}[ "
+     "({settings})]"},
+    {Kind::repair_not_begun, "repair-not-begun",
+     "; {it was/they were} still repairing other partitions, and had not begun {partition}"},
+    {Kind::pass_period, "pass-period", "`{name}` begins a pass only every {value} (`{setting}`)"},
+    {Kind::only_holders, "only-holders", ". Only {hosts} still had {write}", ", but "},
+    {Kind::hint_given_up, "hint-given-up",
+     "{hosts} dropped {its hint/their hints} {when}, because {quote}"},
+    {Kind::hints_lost, "hints-lost",
+     "{hosts} kept hints in memory, and lost them when {it/they} went down {when}{step}"},
+    {Kind::hint_undelivered, "hint-undelivered",
+     "{hosts} had not delivered {its hint/their hints}"},
+    {Kind::other_replicas, "other-replicas",
+     ". {count} other {replica%replicas} lacked {write} too"},
+    {Kind::still_repairing, "still-repairing", "{hosts} had been repairing since {at}", ", after "},
+    {Kind::long_repair, "long-repair", "{hosts} {was/were} repairing from {at} to {until}",
+     ", after "},
     {how::FullCopies::one, "full-copy",
      ". {hosts} needed a full copy of {partition}. {peers} began it at {at}", ", because "},
     {how::FullCopies::several, "full-copies",
@@ -208,9 +250,9 @@ constexpr LinkPhrase kAll[] = {
     {Reason::other_history, "other-history",
      "the follower's log was lost, had diverged, or was being replaced"},
     {Reason::log_too_short, "log-too-short",
-     "its backlog no longer held the writes that the follower lacked"},
+     "its backlog no longer held the writes that the follower lacked[ ({settings})]"},
     {Reason::buffer_overflow, "buffer-overflow",
-     "the writes during the previous copy had overflowed `buffer`"},
+     "the writes during the previous copy had overflowed the buffer[ ({settings})]"},
     {how::Hint::none, "no-hint",
      "; {it was not a member/they were not members} then, so no hint was stored for {it/them}"},
     {how::Hint::ended, "hint-ended",
@@ -236,17 +278,12 @@ constexpr LinkPhrase kAll[] = {
      ", trusting a lease that it measures by its own clock{step}"},
     {Kind::unfenced, "unfenced",
      ". A primary without a cluster leader goes on serving (`fence: false`)"},
-    {Kind::unclean_election, "unclean-election",
-     ". {hosts} had been out of the in-sync set[ since {at}], and was elected because of `unclean: "
-     "true`"},
     {Kind::promoted, "promoted", ". An operator had promoted {hosts}{step}"},
     {Kind::asynchronous, "asynchronous",
      ". With `acks: primary`, a write does not wait for any follower"},
     {Kind::empty_leader, "empty-leader",
      ", and it became {name} at {at} before it had copied the partition again"},
     {Kind::data_wiped, "data-wiped", "the data of {hosts} was wiped at {at}{step}"},
-    {Kind::preload_missing, "preload-missing",
-     "its owners lost that data or gained the partition later"},
     {Kind::diverged_follower, "diverged-follower",
      "{hosts} keeps the write, which the new primary never had. It stopped following at {at}, "
      "because {quote}"},
@@ -283,8 +320,6 @@ constexpr LinkPhrase kAll[] = {
     {Kind::declared_down, "declared-down",
      ". {hosts} had declared {peers} down at {at}[, after {count} failed {check%checks}]"},
     {Kind::not_ready, "not-ready", "{hosts} had answered that it was not ready[: {quote}]"},
-    {Kind::short_timeout, "short-timeout",
-     "`{setting}` is {value}, but a round trip between {hosts} and {peers} takes {duration}"},
     {Kind::no_failover, "no-failover", ". No other replica had taken over[ before {until}]",
      ", because "},
     {Kind::still_in_sync, "still-in-sync",
@@ -325,7 +360,7 @@ constexpr LinkPhrase kAll[] = {
     {For::map, "other-map", "{hosts} had another partition map"},
     {For::expiry, "request-expired",
      "{hosts} dropped it, because its clock showed that `client.try-timeout` had passed{step}"},
-    {For::queue, "queue-full", "{hosts} rejected it, because its queue was full (`host.queue`)"},
+    {For::queue, "queue-full", "{hosts} rejected it, because its queue was full[ ({settings})]"},
     {For::votes, "needs-votes",
      ". {hosts} got no majority of the {count} {voter%voters} of {group}"},
     {For::quorum, "lost-quorum",
@@ -350,9 +385,7 @@ constexpr LinkPhrase kAll[] = {
     {Kind::outside, "outside", "{hosts} {was/were} outside the cluster"},
     {Kind::not_following, "not-following", "{hosts} had stopped following (`diverged: stop`)"},
     {Kind::copying, "copying",
-     "the copy of {partition} to {hosts} that began {when} was still running[, at no more than "
-     "{value} a second (`{setting}`)]",
-     ", after "},
+     "the copy of {partition} to {hosts} that began {when} was still running", ", after "},
     {Act::cut, "cut", "messages from {hosts} to {peers} were cut off{step}"},
     {Act::lost, "lost",
      "messages that {hosts} exchanged with {peers} were lost[ (the setting `{setting}`)]{step}"},
@@ -362,9 +395,9 @@ constexpr LinkPhrase kAll[] = {
     {Act::paused, "paused", "{hosts} {was/were} paused{step}"},
     {Act::slow_host, "slow-host", "{hosts} took {/up to }{longest} for an event{step}"},
     {Act::queued, "queued",
-     "messages waited up to {longest} in the queue of {hosts} (`host.service`){step}"},
+     "messages waited up to {longest} in the queue of {hosts}[ ({settings})]{step}"},
     {Act::slow_disk, "slow-disk",
-     "an operation on the disk of {hosts} needed {/up to }{longest}[ (`{setting}`)]{step}"},
+     "an operation on the disk of {hosts} needed {/up to }{longest}[ ({settings})]{step}"},
     {Kind::old_address, "old-address", "{hosts} used an old address of {peers}{step}"},
     {Kind::slow_message, "slow-message",
      "a message from {hosts} to {peers} at {at} was under way for {duration}"},
@@ -373,6 +406,10 @@ constexpr LinkPhrase kAll[] = {
     {Kind::behind_repair, "behind-repair", ", behind {size} of repair data"},
     {Kind::repair_traffic, "repair-traffic",
      ". Some of that was for {hosts}, whose latest repair had begun at {at}", ", after "},
+    {Kind::behind_traffic, "behind-traffic", ", behind {size} of other messages"},
+    {Kind::bottleneck, "bottleneck", ", at {value} a second (`{setting}`)"},
+    {Kind::overflowed, "overflowed",
+     "a full queue dropped messages from {hosts} to {peers}[ ({settings})]"},
 
     // The timeline gives the circumstances.
     {Kind::answered, "answered", ". {hosts} answered the read at {at}", ". Before that, "},
@@ -383,6 +420,7 @@ constexpr LinkPhrase kAll[] = {
     {Kind::with_new_disk, "with-new-disk", " and came back wiped or restored{step}"},
     {Kind::lost_files, "lost-files", " and lost unsynced data of {quote}"},
     {Kind::repair_ordered, "repair-ordered", ". Reruns keep the repair of `{name}`"},
+    {Kind::others, "others", ", and {count} {other%others}"},
 
     // Other failures.
     {Kind::rule_broken, "rule-broken", "the rule was broken at {at}: {quote}"},

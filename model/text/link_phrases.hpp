@@ -19,7 +19,7 @@ struct LinkPhrase {
   const char* before_reason = ": ";  // It introduces the first link below this one.
 };
 
-// They are ordered by topic, and write_losses relies on that order.
+// They are ordered by topic, and cause_text.cpp relies on that order.
 [[nodiscard]] std::span<const LinkPhrase> all_link_phrases();
 [[nodiscard]] const LinkPhrase& phrase_of(LinkKind kind);
 

@@ -4,16 +4,19 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/records/hint_ends.hpp"
 #include "protocols/audit/node_audit.hpp"
 
 namespace rejoin::sync_detail {
 
 namespace {
 
+using hint_end::kAwayTooLong;
+using hint_end::kOlderThanLifetime;
+using hint_end::kOlderThanWindow;
+using hint_end::kTooMany;
+
 constexpr const char* kDelivered = fact::HintEnded::kDelivered;
-constexpr const char* kTooOld = "older than the window";
-constexpr const char* kAwayTooLong = "its owner has been away for longer than the window";
-constexpr const char* kTooMany = "too many hints";
 constexpr const char* kOtherLife = "its owner is another incarnation now";
 constexpr const char* kNobody = "its owner was never a member";
 
@@ -123,7 +126,7 @@ void HintReplay::make_room() {
 // Why it will never be delivered.
 std::optional<std::string> HintReplay::hopeless(const Hint& hint) const {
   if (context_.env.wall_now() - hint.kept > lifetime())
-    return lifetime() == options_.window ? kTooOld : "older than its lifetime";
+    return lifetime() == options_.window ? kOlderThanWindow : kOlderThanLifetime;
   const Incarnation now = context_.cluster.state().highest_incarnation(hint.owner);
   if (now == Incarnation{}) return kNobody;
   if (options_.by_incarnation && now != hint.incarnation) return kOtherLife;

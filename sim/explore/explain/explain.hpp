@@ -57,7 +57,7 @@ struct NotExplained {
 [[nodiscard]] tl::expected<Explanation, NotExplained> explain_failure(
     const Schedule& schedule, const ExplainOptions& options);
 
-// Whether add_causes replays the run. Otherwise it knows only the timeline.
+// Whether many replays of the run take only a moment.
 [[nodiscard]] bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record);
 
 // Fills in `cause_details`, with runs in this process. The options are

@@ -6,11 +6,13 @@
 #include "model/system.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/budget.hpp"
+#include "sim/explore/checked_run.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/explain/searches.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
+#include "sim/system/long_run.hpp"
 #include "sim/system/reads/copy_probe.hpp"
 
 namespace rejoin::sim::explaining {
@@ -102,8 +104,14 @@ class Lab::Bench {
     ValueTracer tracer;
     RunOptions options = given_.run;
     if (task.kind >= Task::Kind::repeat) tracer.attach(schedule_, options);
-    Recording run =
-        record_run(schedule_of(schedule_, {.events_max = task.survives}, {}, {}), options, until);
+    const Schedule schedule = schedule_of(schedule_, {.events_max = task.survives}, {}, {});
+    // A log follows a preloaded key only if it knows of it from the start.
+    Focus focus;
+    if (is_long_run(schedule)) {
+      focus = focus_of(schedule, given_.run, checked_run(schedule, given_.run));
+      focus.is_exclusive = omits_history(schedule);
+    }
+    Recording run = record_run(schedule, options, until, /*with_picture=*/true, focus);
     tracer.add_to(run.record);
     if (given_.finish) given_.finish(run.record);
     run.summary.failures = summary_of(run.record).failures;

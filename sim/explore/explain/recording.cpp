@@ -9,13 +9,14 @@
 namespace rejoin::sim::explaining {
 namespace {
 
-// A causal log of all keys that also lists the events.
+// A causal log that also lists the events.
 class Scribe final : public CausalLog {
  public:
-  Scribe(const Schedule& schedule, MonotonicTime until, TraceSink* next)
-      : CausalLog(schedule, {.facts_until = until}),
+  Scribe(const Schedule& schedule, const Scope& scope, TraceSink* next)
+      : CausalLog(schedule, scope),
         step_events(schedule.timeline.size()),
-        next_(next) {}
+        next_(next),
+        events_max_(scope.has_data_facts ? Recording::kEventsMax : 0) {}
 
   void on_event(const TraceEvent& event) override {
     if (next_ != nullptr) next_->on_event(event);
@@ -23,7 +24,7 @@ class Scribe final : public CausalLog {
     // The timeline numbers its controls by step; a step that looks several times fires at the last.
     const bool is_control = event.kind == EventKind::control;
     if (is_control && event.id < step_events.size()) step_events[event.id] = event.event;
-    if (events.size() == Recording::kEventsMax) return;
+    if (events.size() == events_max_) return;
     events.push_back({.at = event.at,
                       .kind = event.kind,
                       .host = event.host,
@@ -40,6 +41,7 @@ class Scribe final : public CausalLog {
 
  private:
   TraceSink* next_;  // gets events and facts too; may be null
+  std::size_t events_max_;
 };
 
 }  // namespace
@@ -61,18 +63,25 @@ const Operation* Recording::operation(RequestId id) const {
 }
 
 Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime until,
-                     bool with_picture) {
+                     bool with_picture, const Focus& focus) {
   Recording out;
   out.schedule = schedule;
   // A scaled run simulates a smaller model of its schedule, and the log has to follow that.
   const std::optional<Schedule> model =
       schedule.preload.scale > 1 ? std::optional(scaled_down(schedule)) : std::nullopt;
-  auto scribe = std::make_unique<Scribe>(model ? *model : schedule, until, options.trace);
+  const CausalLog::Scope scope{
+      .keys = focus.is_exclusive ? std::optional(focus.keys) : std::nullopt,
+      .preloaded = focus.keys,
+      .facts_until = until,
+      .has_data_facts = with_picture};
+  auto scribe = std::make_unique<Scribe>(model ? *model : schedule, scope, options.trace);
   scribe->attach(options);
   if (with_picture) options.events = &out.pictured;
-  if (capabilities_of(schedule).reports_internals) out.provenance = std::make_unique<Provenance>();
+  if (capabilities_of(schedule).reports_internals)
+    out.provenance = std::make_unique<Provenance>(focus.periods);
   options.provenance = out.provenance.get();
   out.record = checked_run(schedule, options);
+  focus.complete(out.record);
   out.events = std::move(scribe->events);
   out.summary = summary_of(out.record);
   for (std::size_t step = 0; step < schedule.timeline.size(); ++step) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/run_events.hpp"
+#include "sim/explore/explain/focus.hpp"
 #include "sim/explore/explain/variant.hpp"
 #include "sim/run/causes/diagnose.hpp"
 
@@ -40,9 +41,11 @@ struct Recording {
   [[nodiscard]] const Operation* operation(RequestId id) const;
 };
 
-// Runs the schedule in this process. Facts later than `until` are not kept.
+// Runs the schedule in this process. Facts later than `until` are not kept. Without a picture,
+// neither are the events and the facts about single records.
 [[nodiscard]] Recording record_run(const Schedule& schedule, RunOptions options,
-                                   MonotonicTime until = kForever, bool with_picture = true);
+                                   MonotonicTime until = kForever, bool with_picture = true,
+                                   const Focus& focus = {});
 
 // Returns the cause of a failure of the recorded run. `minimal_sets` is empty without reruns.
 [[nodiscard]] FailureCause cause_in(const Recording& run, const Explanation::Failure& failure,

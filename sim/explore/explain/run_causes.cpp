@@ -1,11 +1,12 @@
-// The causes that `rejoin run` prints: one replay for the evidence, and the reruns of `explain` for
-// as long as they are cheap.
+// The causes that `rejoin run` prints: one replay for the evidence, and the reruns of `explain` as
+// far as their budget goes.
 #include "model/text/cause_text.hpp"
 #include "model/unmet.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/explain/searches.hpp"
 #include "sim/run/causes/links.hpp"
+#include "sim/system/long_run.hpp"
 
 namespace rejoin::sim {
 
@@ -14,8 +15,9 @@ namespace {
 constexpr std::uint64_t kReplayEvents = 500'000;
 
 std::uint64_t replay_cost(const Schedule& schedule, const RunRecord& record) {
-  return record.events +
-         50 * schedule.preload.keys.count / std::max<std::uint32_t>(schedule.preload.scale, 1);
+  constexpr std::uint64_t kEventsPerKey = 10;
+  return record.events + kEventsPerKey * schedule.preload.keys.count /
+                             std::max<std::uint32_t>(schedule.preload.scale, 1);
 }
 
 // Returns the options without their observers, which must not see a second run.
@@ -37,19 +39,37 @@ bool is_worth_one_replay(const RunRecord& record) {
          std::ranges::any_of(all, [](const Violation& each) { return !each.key.empty(); });
 }
 
-// The result has no log if a replay would cost too much, or has taken another course.
+// Returns the events that the reruns for all failures may take together.
+std::uint64_t rerun_budget(std::uint64_t cost) {
+  constexpr std::uint64_t kRuns = 12;
+  return std::clamp<std::uint64_t>(kRuns * cost, 4'000'000, 40'000'000);
+}
+
+// The result has no log if an external system is not worth a replay, or has taken another course.
 explaining::Recording replay_of(const Schedule& schedule, const RunOptions& options,
                                 const RunRecord& record, bool with_picture) {
-  if (!is_cheap_to_replay(schedule, record) && !is_worth_one_replay(record)) return {};
+  if (record.system.empty())
+    return explaining::record_run(schedule, options, kForever, with_picture,
+                                  explaining::focus_of(schedule, options, record));
+  if (!is_worth_one_replay(record)) return {};
   explaining::Recording out = explaining::record_run(schedule, options, kForever, with_picture);
-  if (!record.system.empty() && out.record.digest != record.digest) return {};
+  return out.record.digest == record.digest ? std::move(out) : explaining::Recording{};
+}
+
+// The history of a long run leaves out its workloads. That of its replay has the part that matters.
+std::optional<RunRecord> with_omitted(const Schedule& schedule, const RunRecord& record,
+                                      const explaining::Recording& replay) {
+  if (!omits_history(schedule)) return std::nullopt;
+  RunRecord out = record;
+  out.history = replay.record.history;
   return out;
 }
 
 why::Case case_of(const Schedule& schedule, const RunRecord& record,
                   const explaining::Recording& replay, const Explanation::Failure& failure) {
   why::Case out{schedule, record, replay.log.get(), replay.provenance.get(), {}, &explaining::told};
-  if (replay.log != nullptr) out.event = explaining::told_event(replay, failure.event);
+  if (replay.log != nullptr && why::is_of_rule(failure))
+    out.event = explaining::told_event(replay, failure.event);
   return out;
 }
 
@@ -88,28 +108,29 @@ bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record) {
 void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& record,
                 const explaining::Finisher& finish) {
   using namespace explaining;
-  constexpr std::uint64_t kRerunEvents = 4'000'000;  // for all failures together
   if ((record.verdict == Verdict::pass || record.verdict == Verdict::vacuous) &&
       record.violations.empty())
     return;
   const RunOptions options = options_for_reruns(given);
   const std::uint64_t cost = replay_cost(schedule, record);
-  const bool is_cheap = is_cheap_to_replay(schedule, record);
+  const std::uint64_t budget = record.system.empty() ? rerun_budget(cost) : 0;
   const Summary original = summary_of(record);
   const Recording replay =
       replay_of(schedule, options, record, std::ranges::any_of(original.failures, why::is_of_rule));
+  const std::optional<RunRecord> completed = with_omitted(schedule, record, replay);
+  const RunRecord& known = completed ? *completed : record;
   const Labels faults = suspects_of(schedule, original);
   std::map<Labels, Summary> reruns;
   std::uint64_t spent = 0;
   for (const Explanation::Failure& failure : original.failures) {
-    why::Case run = case_of(schedule, record, replay, failure);
+    why::Case run = case_of(schedule, known, replay, failure);
     const auto first = std::ranges::find(record.violations, failure.name, &Violation::invariant);
     const Violation* const violation = first == record.violations.end() ? nullptr : &*first;
     const Labels early =
-        fired_by(why::symptom_of(schedule, record, failure, violation).at, faults, original);
-    bool is_over_budget = !is_cheap || failure.expected || 2 * early.size() * cost > kRerunEvents;
+        fired_by(why::symptom_of(schedule, known, failure, violation).at, faults, original);
+    bool is_over_budget = budget == 0 || failure.expected || 2 * early.size() * cost > budget;
     const auto fails = [&](const Labels& kept) {
-      is_over_budget |= !reruns.contains(kept) && spent + cost > kRerunEvents;
+      is_over_budget |= !reruns.contains(kept) && spent + cost > budget;
       if (is_over_budget) return false;
       const auto [rerun, is_new] = reruns.try_emplace(kept);
       if (is_new)
@@ -136,7 +157,9 @@ FailureCause observed_cause(const Schedule& schedule, const RunOptions& given,
                                      violation.event, violation.expected};
   const explaining::Recording replay =
       replay_of(schedule, options_for_reruns(given), record, why::is_of_rule(failure));
-  return why::diagnose(case_of(schedule, record, replay, failure), failure, &violation);
+  const std::optional<RunRecord> completed = with_omitted(schedule, record, replay);
+  return why::diagnose(case_of(schedule, completed ? *completed : record, replay, failure), failure,
+                       &violation);
 }
 
 }  // namespace rejoin::sim

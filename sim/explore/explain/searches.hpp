@@ -8,11 +8,12 @@
 #include <optional>
 #include <vector>
 
+#include "model/text/cause_text.hpp"
 #include "sim/explore/explain/variant.hpp"
 
 namespace rejoin::sim::explaining {
 
-inline constexpr std::size_t kCausesMax = 4;
+inline constexpr std::size_t kCausesMax = kMinimalSetsMax;
 
 // `all` without `some`, in the same order.
 [[nodiscard]] Labels except(Labels all, const Labels& some);

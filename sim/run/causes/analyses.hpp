@@ -1,5 +1,5 @@
-// The analyses among which diagnose.cpp chooses. Each returns no links if it has no evidence. All
-// but the last two groups need Case::log and Case::provenance.
+// The analyses that diagnose.cpp calls. Each returns no links if it has no evidence. All but the
+// last three groups need Case::log and Case::provenance.
 #pragma once
 
 #include <optional>
@@ -10,10 +10,8 @@
 
 namespace rejoin::sim::why {
 
-struct Period {
-  MonotonicTime from{};
-  MonotonicTime until{};
-};
+using Period = Provenance::Period;
+struct Subjects;
 
 [[nodiscard]] inline bool is_unserved(const Operation& operation) {
   return operation.result == ResultKind::none || operation.result == ResultKind::unavailable;
@@ -91,6 +89,36 @@ struct HealthView {
                                  const HealthView& view);
 // Explains why the host of this link could take over the partition without all of its writes.
 [[nodiscard]] Links unsafe_election(const Case& run, const CauseLink& failover);
+
+// ---- members.cpp ----
+
+// Explains a failure whose topic is one of those from `second_cluster` to `full_copies`.
+[[nodiscard]] Links of_members(const Case& run, const Subjects& about, MonotonicTime symptom);
+
+// ---- limits.cpp ----
+
+// A rate is measured over at most this long.
+inline constexpr Duration kMeasuredTime = 2min;
+
+// Returns the setting that made an operation on a healthy disk take that long.
+[[nodiscard]] CitedSetting disk_limit(const DiskOptions& disk, Duration took);
+// Names the traffic ahead of a slow message, and the rate that accounts for its delay.
+[[nodiscard]] Links congestion(const Case& run, const Provenance::Message& slow);
+// Names the rate that repair traffic to the node used up in that time. Of hints, `holder` is the
+// sender.
+[[nodiscard]] Links exhausted_rate(const Case& run, NodeId node, Period time, NodeId holder = {});
+// Follows the longest repair that was still running at that time, or else, with `may_have_ended`,
+// the longest one that changed data.
+[[nodiscard]] Links of_long_repair(const Case& run, MonotonicTime at, bool may_have_ended);
+
+// ---- wrong_data.cpp ----
+
+// Follows the write that a read missed, or that nodes lack.
+[[nodiscard]] Links of_data(const Case& run, const Subjects& about, MonotonicTime symptom);
+// Returns the last event until then that changed the node's copy of the key, or the log that has
+// failed.
+[[nodiscard]] Links last_change(const Case& run, const Subjects& about, NodeId node, const Key& key,
+                                MonotonicTime until);
 
 // ---- origins.cpp ----
 

@@ -1,6 +1,7 @@
 #include "sim/run/causes/causal_log.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 #include <variant>
 
@@ -35,6 +36,17 @@ bool is_operation_on(const Fact& fact, const std::optional<std::set<Key>>& keys)
          has(std::get_if<fact::OperationReturned>(&fact));
 }
 
+// Their number grows with the data and the workload, and no analysis needs the old ones.
+bool is_data_fact(const Fact& fact) {
+  using namespace fact;
+  if (const auto* const commit = std::get_if<Committed>(&fact))
+    return commit->group != kClusterGroup;
+  return is_any<SyncRequested, SyncCompleted, StoreDurable, RecordWritten, RecordRemoved,
+                OperationInvoked, OperationReturned, OperationAbandoned, ConflictLost, HintStored,
+                HintsDurable, HintEnded, EntryAppended, EntryApplied, CommandApplied, Waiting>(
+      fact);
+}
+
 bool has_preloaded_records(const World& world, NodeId node, PartitionId partition) {
   const auto* const places = world.node(node).records.find(partition.value);
   return places != nullptr && std::ranges::any_of(*places, [&](const ShadowNode::Place place) {
@@ -62,6 +74,17 @@ CausalLog::CausalLog(const Schedule& schedule, Scope scope)
     set_span(nodes_[id].down, true, {});
     set_span(nodes_[id].outside, !node.member, {});
   }
+  for (const Key& key : scope_.keys.value_or(scope_.preloaded)) follow_preloaded(key);
+}
+
+void CausalLog::follow_preloaded(const Key& key) {
+  const Operation* const write = world_.preloaded_write(key);
+  if (write == nullptr) return;
+  const std::vector<NodeId>& owners = world_.first_owners(world_.partition_of_key(key));
+  writes_[write->id].owners = owners;
+  for (const NodeId owner : owners)
+    copies_[key][owner] = {
+        {.cause = {.node = owner, .who = {}, .fact = {}}, .writes = {write->id}}};
 }
 
 void CausalLog::attach(RunOptions& options) {
@@ -181,7 +204,8 @@ void CausalLog::note_look(RequestId id, NodeId node, Instant when, std::uint32_t
   look->second = {.when = when,
                   .attempt = attempt,
                   .owners = {},
-                  .is_incoming = world_.node(node).repairing.contains(read.partition)};
+                  .is_incoming = world_.node(node).repairing.contains(read.partition) ||
+                                 world_.map().takes_writes(node, read.partition)};
   if (world_.node(node).member && !world_.map().owns(node, read.partition))
     look->second.owners = world_.map().owners_of(read.partition);
 }
@@ -191,7 +215,10 @@ void CausalLog::note_look(RequestId id, NodeId node, Instant when, std::uint32_t
 void CausalLog::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                         const Fact& fact) {
   world_.absorb(at, event, source, fact);
-  if (!scope_.facts_until && source.node.is_none() && !is_operation_on(fact, scope_.keys)) return;
+  note_firsts(source, fact, {at, event});
+  const bool is_kept = scope_.facts_until && at <= *scope_.facts_until &&
+                       (scope_.has_data_facts || !is_data_fact(fact));
+  if (!is_kept && source.node.is_none() && !is_operation_on(fact, scope_.keys)) return;
   Noted noted{.at = at,
               .event = event,
               .node = source.node,
@@ -207,9 +234,29 @@ void CausalLog::on_fact(MonotonicTime at, std::uint64_t event, const FactSource&
   } else if (const auto* const written = std::get_if<fact::RecordWritten>(&fact)) {
     if (written->stored) note_write(written->origin, noted);
   }
-  if (!scope_.facts_until || at > *scope_.facts_until) return;
-  if (facts_.size() == kFactsMax) facts_.pop_front();
+  if (is_kept) keep(std::move(noted));
+}
+
+void CausalLog::keep(Noted noted) {
   facts_.push_back(std::move(noted));
+  if (facts_.size() < facts_max_) return;
+  const std::uint64_t recent = facts_[facts_.size() - kFactsMax / 2].event;
+  std::erase_if(facts_, [recent](const Noted& each) {
+    return each.event < recent && is_data_fact(each.fact);
+  });
+  facts_max_ = facts_.size() + kFactsMax / 2;
+}
+
+void CausalLog::note_firsts(const FactSource& source, const Fact& fact, Instant when) {
+  if (const auto* const hint = std::get_if<fact::HintEnded>(&fact);
+      hint != nullptr && !hint->is_delivered() && !firsts_.dropped_hint)
+    firsts_.dropped_hint = {when.at, when.event, source.node, to_name(source.node), fact};
+  const auto* const returned = std::get_if<fact::OperationReturned>(&fact);
+  if (returned == nullptr || firsts_.missing_read) return;
+  const Operation& read = returned->operation;
+  if (read.kind != OperationKind::read || world_.missed_by(read) == nullptr) return;
+  if (!firsts_.stale_read) firsts_.stale_read = read;
+  if (read.result == ResultKind::not_found) firsts_.missing_read = read;
 }
 
 void CausalLog::note_client(const Noted& noted) {
@@ -221,6 +268,7 @@ void CausalLog::note_client(const Noted& noted) {
     if (!changes_key(operation.kind)) return;
     copies_.try_emplace(operation.key);
     writes_[operation.id].owners = world_.map().owners_of(partition);
+    writes_[operation.id].invoked = {noted.at, noted.event};
   } else if (const auto* const returned = std::get_if<fact::OperationReturned>(&noted.fact)) {
     const Operation& read = returned->operation;
     if (!reads_.contains(read.id)) return;
@@ -244,12 +292,18 @@ void CausalLog::note_node(const Noted& noted) {
   if (const auto* const wiped = std::get_if<DiskWiped>(&what);
       wiped != nullptr && (wiped->part == "all" || wiped->part == "data"))
     node.wipes.push_back({noted.at, noted.event});
+  // One large record can fill a disk, so this looks only at the last few.
+  if (is_any<ProcessHalted>(what) && std::popcount(node.recent_repairs & 0x7U) >= 2)
+    node.halts_in_repair.push_back(noted.at);
   if (is_any<DiskRestored>(what)) node.restores.push_back({noted.at, noted.event});
   if (const auto* const command = std::get_if<CommandApplied>(&what);
       command != nullptr && writes_.contains(command->request))
     writes_.at(command->request).entry = command->index;
   if (const auto* const written = std::get_if<RecordWritten>(&what)) {
     if (hearing_ != nullptr) hearing_->decided = true;  // Read repair of the coordinator's copy.
+    if (written->stored)
+      node.recent_repairs =
+          node.recent_repairs << 1U | (written->cause == WriteCause::repair ? 1U : 0U);
     written->stored ? note_copy(written->key, noted) : note_write(written->origin, noted);
   } else if (const auto* const removed = std::get_if<RecordRemoved>(&what)) {
     note_copy(removed->key, noted);
@@ -306,7 +360,8 @@ void CausalLog::note_raft_log(const Noted& noted) {
 
 void CausalLog::note_copy(const Key& key, const Noted& cause) {
   const auto known = copies_.find(key);
-  if (known == copies_.end()) return;
+  // A preloaded key has no history until something happens to it.
+  if (known == copies_.end() || world_.history_of(key) == nullptr) return;
   const ShadowRecord* const record = world_.remembered(cause.node, key);
   if (record == nullptr && !known->second.contains(cause.node)) return;
   std::vector<RequestId> writes = record == nullptr ? std::vector<RequestId>() : record->origins();

@@ -35,8 +35,10 @@ class CausalLog : public TraceSink {
   static constexpr std::size_t kFactsMax = 500'000;
 
   struct Scope {
-    std::optional<std::set<Key>> keys{};         // none: all keys
+    std::optional<std::set<Key>> keys{};         // none: all keys that clients write or read
+    std::set<Key> preloaded{};                   // These are followed even if no client does.
     std::optional<MonotonicTime> facts_until{};  // none: facts() stays empty
+    bool has_data_facts = true;  // those about single operations, records, entries and syncs
   };
   struct Instant {
     MonotonicTime at{};
@@ -72,6 +74,7 @@ class CausalLog : public TraceSink {
     std::vector<Noted> facts;  // replicas that rejected it, twins that stored it, and its hints
     LogIndex entry{};          // in the Raft log of its partition
     std::vector<Try> tries{};
+    Instant invoked{};
   };
   struct Node {
     std::vector<Span> down;      // includes the time before its first start
@@ -87,6 +90,8 @@ class CausalLog : public TraceSink {
     std::map<PartitionId, std::vector<Noted>> full_copies{};  // that were begun for it
     std::vector<Instant> wipes{};                             // of all its data
     std::vector<Instant> restores{};
+    std::uint32_t recent_repairs = 0;  // a bit for each of its last writes, set if a repair's
+    std::vector<MonotonicTime> halts_in_repair{};  // most of its last writes were a repair's
   };
   // A node becomes the primary or the Raft leader of a partition.
   struct Promotion {
@@ -116,6 +121,13 @@ class CausalLog : public TraceSink {
     RequestId missed{};  // the write that it should have returned, if it is stale
   };
 
+  // The first harm of each sort, whatever its key.
+  struct Firsts {
+    std::optional<Operation> stale_read{};
+    std::optional<Operation> missing_read{};
+    std::optional<Noted> dropped_hint{};
+  };
+
   // The schedule must outlive the run that is logged.
   CausalLog(const Schedule& schedule, Scope scope);
   CausalLog(const CausalLog&) = delete;
@@ -129,7 +141,8 @@ class CausalLog : public TraceSink {
   [[nodiscard]] bool keeps_hints() const { return keeps_hints_; }
   // As of the last event.
   [[nodiscard]] const World& world() const { return world_; }
-  // The last kFactsMax facts up to Scope::facts_until.
+  [[nodiscard]] const Firsts& firsts() const { return firsts_; }
+  // The facts up to Scope::facts_until. Data facts may be missing before the last kFactsMax / 2.
   [[nodiscard]] const std::deque<Noted>& facts() const { return facts_; }
   // Each is empty if nothing was recorded.
   [[nodiscard]] const Copies& copies(const Key& key) const;
@@ -159,6 +172,9 @@ class CausalLog : public TraceSink {
 
  private:
   [[nodiscard]] NodeId node_at(Address address) const;
+  void follow_preloaded(const Key& key);
+  void keep(Noted noted);
+  void note_firsts(const FactSource& source, const Fact& fact, Instant when);
   void note_look(RequestId id, NodeId node, Instant when, std::uint32_t attempt);
   void note_client(const Noted& noted);
   void note_raft_log(const Noted& noted);
@@ -174,6 +190,8 @@ class CausalLog : public TraceSink {
   Params replication_settings_ = system_->replication_settings();
   World world_;
   std::deque<Noted> facts_;
+  std::size_t facts_max_ = kFactsMax;
+  Firsts firsts_;
   std::map<Key, Copies> copies_;
   std::map<RequestId, Write> writes_;
   std::map<RequestId, Read> reads_;

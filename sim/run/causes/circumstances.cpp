@@ -25,7 +25,7 @@ Links outage_with_losses(const Case& run, const Outage& outage, MonotonicTime no
     CauseLink disk{.kind = Kind::with_new_disk, .at = outage.until};
     if (outage.ended_by != outage.step) run.blame(disk, outage.ended_by);
     append_below(out, tree(disk));
-  } else if (!outage.lost_files.empty()) {
+  } else if (!outage.lost_files.empty() && !capabilities_of(run.schedule).reports_internals) {
     append_below(out, tree({.kind = Kind::lost_files,
                             .at = outage.from,
                             .quote = some_files(outage.lost_files)}));
@@ -62,6 +62,8 @@ void add_list(Links& out, const std::optional<CauseLink>& heading,
   Links list;
   for (std::size_t i = 0; i < std::min(items.size(), kCircumstancesMax); ++i)
     append(list, items[i]);
+  if (items.size() > kCircumstancesMax)
+    list.push_back({.kind = Kind::others, .count = items.size() - kCircumstancesMax});
   if (!list.empty()) append(out, heading ? tree(*heading, list) : list);
 }
 
@@ -100,11 +102,18 @@ Links circumstances(const Case& run, const Circumstances& about) {
     return subject == nullptr && each.node == about.node && each.until <= about.symptom &&
            !each.lost_files.empty();
   });
+  // Once the evidence has reached a fault, nothing suggests that other nodes played a part.
+  const auto is_involved = [&](NodeId node) {
+    return !reaches_fault(about.known) || node == about.node || node == server ||
+           std::ranges::any_of(about.known, [node](const CauseLink& each) {
+             return std::ranges::count(each.hosts, host_of(node)) != 0;
+           });
+  };
   std::multimap<Duration, Links> of_server;  // by their distance from the subject
   std::vector<Links> then;
   std::vector<Links> later;
   for (const Outage& each : outages) {
-    if (is_named(about.known, each.step, each.node)) continue;
+    if (is_named(about.known, each.step, each.node) || !is_involved(each.node)) continue;
     const bool is_needed = subject == nullptr && !run.minimal_sets.empty() && !each.step.empty();
     Links links = outage_with_losses(run, each, about.symptom);
     if (each.node == server) {
@@ -118,6 +127,7 @@ Links circumstances(const Case& run, const Circumstances& about) {
   }
   for (const FaultRecord& each : run.record.faults) {
     if (each.at > time.until || each.until <= time.from || each.did == 0 ||
+        (!each.nodes.empty() && std::ranges::none_of(each.nodes, is_involved)) ||
         !run.may_blame(each.label) || is_named(about.known, each.label) ||
         std::ranges::count(run.record.outages, each.label, &Outage::step) != 0)
       continue;

@@ -1,11 +1,10 @@
-// Chooses the analysis that fits a failure.
+// Each topic of a failure has one analysis. If that finds no evidence, the cause lists the faults.
 #include "sim/run/causes/diagnose.hpp"
 
 #include <algorithm>
 
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
-#include "sim/invariants/cited.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/causes/analyses.hpp"
@@ -24,11 +23,10 @@ class Diagnoser {
 
   // The client has rejected a response, and that explains the failure.
   [[nodiscard]] Links rejection() const {
-    std::string reason = field(kFieldRejected);
+    std::string reason = about_.field(kFieldRejected);
     // A count of failed operations names none of them.
-    if (reason.empty() && about_.missed.code == unmet::kMetric.code && about_.is_about_time &&
-        run_.record.faults.empty() && !named_.empty() && is_unserved(*named_.front()) &&
-        !is_too_rare()) {
+    if (reason.empty() && about_.missed.code == unmet::kMetric.code && is_about_time() &&
+        run_.record.faults.empty() && !named_.empty() && is_unserved(*named_.front())) {
       const auto warning =
           std::ranges::find(run_.record.diagnoses, kCodeReplyRejected, &Diagnosis::code);
       if (warning != run_.record.diagnoses.end()) reason = warning->field(kFieldRejected);
@@ -46,55 +44,83 @@ class Diagnoser {
   }
 
   [[nodiscard]] Links evidence() const {
-    if (is_too_rare()) return tree({.kind = Kind::too_rare, .at = symptom_, .name = about_.name});
+    if (about_.topic == Topic::too_rare)
+      return tree({.kind = Kind::too_rare, .at = symptom_, .name = about_.name});
     if (run_.log == nullptr || !run_.log->world().shows_stores()) return of_values();
     if (run_.provenance == nullptr) {
-      const Links stored = about_.is_about_time ? Links{} : with_origins(run_, of_data());
-      return stored.empty() ? of_values() : of_timeline(stored);
+      const Links stored = is_about_time() ? Links{} : of_data(run_, about_, symptom_);
+      return stored.empty() ? of_values() : of_timeline(with_origins(run_, stored));
     }
-    // The first analysis that has evidence gives the cause.
-    for (const auto analysis :
-         {&Diagnoser::of_rule, &Diagnoser::of_second_cluster, &Diagnoser::of_waiting,
-          &Diagnoser::of_data, &Diagnoser::of_answer, &Diagnoser::of_member, &Diagnoser::of_leaders,
-          &Diagnoser::of_copies, &Diagnoser::of_recovery}) {
-      if (const Links out = (this->*analysis)(); !out.empty()) return with_origins(run_, out);
-    }
-    return of_timeline({});
+    const Links out = of_topic();
+    return with_origins(run_, out.empty() ? of_timeline({}) : out);
   }
 
  private:
-  [[nodiscard]] std::string field(const std::string& name) const {
-    if (violation_ == nullptr) return about_.missed.field(name);
-    return violation_->fields.contains(name) ? violation_->fields.at(name) : "";
-  }
-  [[nodiscard]] bool has_code(std::string_view code) const {
-    return violation_ != nullptr && violation_->code == code;
-  }
-  [[nodiscard]] const Operation* operation(const std::string& name) const {
-    return operation_in(about_, violation_, name);
+  [[nodiscard]] bool is_about_time() const { return about_.topic == Topic::waiting; }
+
+  [[nodiscard]] Links of_topic() const {
+    switch (about_.topic) {
+      case Topic::rule:
+        return of_rule();
+      case Topic::waiting:
+        return of_waiting();
+      case Topic::data:
+        return of_wrong_data();
+      case Topic::second_cluster:
+      case Topic::false_alarm:
+      case Topic::slow_detection:
+      case Topic::removal:
+      case Topic::health:
+      case Topic::takeover:
+      case Topic::no_primary:
+      case Topic::unrest:
+      case Topic::full_copies:
+        return of_members(run_, about_, symptom_);
+      case Topic::slow_recovery:
+        return of_long_repair(run_, symptom_, /*may_have_ended=*/true);
+      case Topic::unfinished:
+        return of_recovery();
+      case Topic::too_rare:
+      case Topic::other:
+        break;
+    }
+    return {};
   }
 
-  // Whether a metric counts less trouble than the file expects. That trouble is then not the cause.
-  [[nodiscard]] bool is_too_rare() const {
-    const std::string& metric = about_.name;
-    const auto bound = run_.schedule.expect.metrics.find(metric);
-    return bound != run_.schedule.expect.metrics.end() && run_.record.metrics.contains(metric) &&
-           metric != "min_copies" && metric != "acknowledged_writes" &&
-           metric != "operations_per_s" &&
-           run_.record.metrics.at(metric) < std::max(bound->second.at_least, bound->second.equals);
+  [[nodiscard]] Links of_rule() const {
+    Links out = tree({.kind = Kind::rule_broken, .at = symptom_, .quote = run_.event});
+    append(out, last_change(run_, about_, violation_->node, violation_->key, symptom_));
+    return out;
+  }
+
+  // If no write is missing, the node that answered may still show how it came by its value.
+  [[nodiscard]] Links of_wrong_data() const {
+    Links out = of_data(run_, about_, symptom_);
+    if (!out.empty()) return out;
+    if (named_.empty() || !named_.front()->returned) return of_recovery();
+    const Operation& first = *named_.front();
+    return last_change(run_, about_, first.served_by, first.key, first.returned.value_or(symptom_));
+  }
+
+  // Follows the work that was still waiting or running.
+  [[nodiscard]] Links of_recovery() const {
+    Links out = of_unfinished(run_, symptom_);
+    if (about_.has_code("too-few-owners") && out.empty())
+      return tree({.kind = Kind::too_few_owners, .at = symptom_});
+    if (!reaches_fault(with_origins(run_, out)))
+      append(out, of_long_repair(run_, symptom_, /*may_have_ended=*/false));
+    return out;
   }
 
   // ---- Operations that were slow or unanswered ----
 
-  // A fault need not have touched every operation that failed, so this looks at a sample.
   [[nodiscard]] Links of_waiting() const {
-    constexpr std::size_t kSample = 16;
+    const std::vector<const Operation*> sample = examined_operations(about_);
     Links first;
-    for (std::size_t i = 0; about_.is_about_time && i < named_.size();
-         i += named_.size() / kSample + 1) {
-      Links links = of_operation(run_, *named_[i], symptom_);
+    for (const Operation* each : sample) {
+      Links links = of_operation(run_, *each, symptom_);
       if (reaches_fault(with_origins(run_, links))) {
-        append(links, lasting_harm(*named_[i]));
+        append(links, lasting_harm(*each, *sample.back()));
         return links;
       }
       if (first.empty()) first = links;
@@ -103,8 +129,7 @@ class Diagnoser {
   }
 
   // An overload can outlast its fault. Most operations then fail for another reason than the first.
-  [[nodiscard]] Links lasting_harm(const Operation& first) const {
-    const Operation& typical = *named_[named_.size() / 2];
+  [[nodiscard]] Links lasting_harm(const Operation& first, const Operation& typical) const {
     const bool is_calm = std::ranges::all_of(
         run_.record.faults, [&](const FaultRecord& each) { return each.until < typical.invoked; });
     if (!is_calm || typical.invoked <= first.invoked) return {};
@@ -113,308 +138,6 @@ class Diagnoser {
         (about_.is_latency && !has_kind(later, InterferenceKind::queued)))
       return {};
     return tree({.kind = Kind::after_faults}, later);
-  }
-
-  // ---- Writes that were missed or lost ----
-
-  [[nodiscard]] Links of_write(const Operation& write, Violation seen) const {
-    const CausalLog& log = *run_.log;
-    Links out = why_nodes_lack(log, write, seen);
-    const bool is_loss = failure_.name == "acknowledged-writes-survive";
-    const bool may_be_overwritten =
-        is_loss && run_.record.replicate == "primary" && !write.id.client.is_none();
-    // A newer write can hide that a failover has lost this one, so this looks at each failover.
-    for (const auto& each :
-         log.promotions(log.world().partition_of_key(write.key), {failure_.at, failure_.event})) {
-      const auto is_of_it = [&each](const Links& links) {
-        return links.size() > 1 && links[1].at == each.when.at;
-      };
-      if (write.result != ResultKind::ok || each.when.at < write.returned) continue;
-      if (is_of_it(out) || (!out.empty() && !may_be_overwritten)) break;
-      std::tie(seen.at, seen.event, seen.node) = std::tie(each.when.at, each.when.event, each.node);
-      if (Links then = why_nodes_lack(log, write, seen); is_of_it(then)) return then;
-    }
-    if (!out.empty() || !is_loss) return out;
-    // Without a failover, the loss is last visible when the key is written again.
-    for (const Operation* later : named_) {
-      if (!changes_key(later->kind) || !write.returned || later->invoked < *write.returned)
-        continue;
-      seen.at = later->invoked;
-      for (const Noted& each : log.facts()) {
-        if (each.at <= seen.at) seen.event = each.event;
-      }
-      return why_nodes_lack(log, write, seen);
-    }
-    return out;
-  }
-
-  [[nodiscard]] Links of_read(const Operation& read) const {
-    const CausalLog& log = *run_.log;
-    const Operation* const older = operation("older");
-    const Operation* const newer = operation("newer");
-    if (older != nullptr && newer != nullptr)
-      return retried_write(log, *older, *newer, log.read(read.id).returned);
-    // The log takes a server's word for the writes that its answer shows, and the checker does not.
-    for (const char* name : {"missed", "delete"}) {
-      if (const Operation* const missed = operation(name))
-        return why_read_missed(log, read, *missed);
-    }
-    // A read can miss several writes, and the cause should be about the one that the symptom cites.
-    for (const Operation* each : named_) {
-      const auto is_older = [&](RequestId seen) { return log.world().older(seen, each->id); };
-      if (changes_key(each->kind) && each->key == read.key && each->result == ResultKind::ok &&
-          each->returned < read.invoked &&
-          (!read.observed.empty() || each->kind == OperationKind::write) &&
-          std::ranges::all_of(read.observed, is_older) && log.read(read.id).missed != RequestId{})
-        return why_read_missed(log, read, *each);
-    }
-    for (const Operation* each : named_) {
-      const Operation* const missed = log.world().find_write(log.read(each->id).missed);
-      if (missed != nullptr && each->returned <= symptom_)
-        return why_read_missed(log, *each, *missed);
-    }
-    for (const Operation* each : named_) {
-      if (Links out = repeated_write(log, *each, log.read(read.id).returned); !out.empty())
-        return out;
-    }
-    // An earlier read may have shown a write that was not acknowledged yet.
-    for (const Operation* each : named_) {
-      if (each->observed.empty() || each->observed == read.observed || each->key != read.key ||
-          each->returned > read.invoked)
-        continue;
-      if (const Operation* const seen = log.world().find_write(each->observed.front()))
-        return why_read_missed(log, read, *seen);
-    }
-    return {};
-  }
-
-  [[nodiscard]] Links of_first_loss() const {
-    const World& world = run_.log->world();
-    for (const KeyHistory* history : world.histories()) {
-      const WriteFate loss = world.durability().fate_of(world, *history, /*is_over=*/true);
-      if (loss.state != WriteFate::State::lost) continue;
-      Violation seen;
-      seen.at = loss.when ? loss.when->at : failure_.at;
-      seen.event = loss.when ? loss.when->event : failure_.event;
-      return of_write(*loss.write, seen);
-    }
-    return {};
-  }
-
-  [[nodiscard]] Links of_data() const {
-    const World& world = run_.log->world();
-    if (const auto read = std::ranges::find(named_, OperationKind::read, &Operation::kind);
-        read != named_.end())
-      return of_read(**read);
-    if (about_.name == "lost_writes") return of_first_loss();
-    if (violation_ == nullptr) return {};
-    std::vector<const Operation*> writes = named_;
-    // The history has no preloaded writes, and that of a long run none of a workload.
-    for (const RequestId id :
-         named_.empty() ? cited_requests(*violation_) : std::vector<RequestId>()) {
-      if (const Operation* const write = world.find_write(id)) writes.push_back(write);
-    }
-    const KeyHistory* const history = world.history_of(violation_->key);
-    if (history != nullptr && !history->writes.empty() &&
-        history->writes.front().id.client.is_none())
-      writes.push_back(&history->writes.front());
-    for (const Operation* write : writes) {
-      Links out = of_write(*write, *violation_);
-      if (out.empty()) continue;
-      const std::vector<Address> node{host_of(violation_->node)};
-      if (has_code("diverged") && std::ranges::count(out, node, &CauseLink::hosts) == 0)
-        out = tree({.kind = Kind::extra_write, .hosts = node}, out);
-      if (run_.provenance != nullptr && violation_->is_final)
-        append(out, of_election(run_, world.partition_of_key(write->key), {symptom_, symptom_}));
-      return out;
-    }
-    return {};
-  }
-
-  // ---- Rules and answers ----
-
-  // Returns the last event that changed the node's copy of the key, or the log that has failed.
-  [[nodiscard]] Links last_change(NodeId node, const Key& key, MonotonicTime until) const {
-    const Noted* last = nullptr;
-    for (const auto& [holder, copies] : run_.log->copies(key)) {
-      for (const CausalLog::Copy& copy : copies) {
-        if (holder == node && copy.cause.at <= until && copy.cause.event <= failure_.event)
-          last = &copy.cause;
-      }
-    }
-    const auto group =
-        key.empty() && violation_ != nullptr ? cited_group(*violation_) : std::nullopt;
-    for_each_fact<fact::EntryAppended>(run_, until, [&](const Noted& noted, const auto& entry) {
-      if (entry.group == group && noted.node == node && noted.event <= failure_.event)
-        last = &noted;
-    });
-    CauseLink out{.kind = how::LastChange::none, .hosts = {host_of(node)}, .name = key};
-    if (last == nullptr) return key.empty() || node.is_none() ? Links{} : tree(out);
-    out.kind = key.empty() ? how::LastChange::log : how::LastChange::key;
-    out.at = last->at;
-    out.quote = run_.words(*last);
-    return tree(out);
-  }
-
-  [[nodiscard]] Links of_rule() const {
-    if (violation_ == nullptr || !is_of_rule(failure_)) return {};
-    Links out = tree({.kind = Kind::rule_broken, .at = symptom_, .quote = run_.event});
-    append(out, last_change(violation_->node, violation_->key, symptom_));
-    return out;
-  }
-
-  [[nodiscard]] Links of_answer() const {
-    if (named_.empty() || !named_.front()->returned) return {};
-    const Operation& first = *named_.front();
-    return last_change(first.served_by, first.key, first.returned.value_or(symptom_));
-  }
-
-  // ---- Members and leaders ----
-
-  [[nodiscard]] Links of_second_cluster() const {
-    Links out;
-    if (!has_code("both-served") && !has_code("both-running")) return out;
-    for_each_fact<fact::ClusterFounded>(
-        run_, symptom_, [&](const Noted& noted, const auto& founded) {
-          out = tree({.kind = Kind::founded, .hosts = {host_of(noted.node)}, .at = noted.at});
-          const Duration wait = run_.schedule.node.membership.found_after;
-          if (founded.is_forced || wait == kNoLimit) return;
-          out.front().settings = {{"membership.found-after", rejoin::to_text(wait), {"never"}}};
-          std::vector<NodeId> others;
-          for (const auto& [id, node] : run_.log->world().nodes()) {
-            if (id != noted.node) others.push_back(id);
-          }
-          append_below(out, obstacles(run_, host_of(noted.node), others,
-                                      {noted.at - wait, noted.at}, Traffic::health));
-        });
-    return out;
-  }
-
-  // Follows the first suspicion, or the first verdict, against a node that was running.
-  [[nodiscard]] Links of_false_alarm(fact::Health health) const {
-    for (const Noted& each : run_.log->facts()) {
-      const auto* const rumor = std::get_if<fact::HealthChanged>(&each.fact);
-      const auto* const check = std::get_if<fact::HealthChecked>(&each.fact);
-      NodeId target;
-      if (rumor != nullptr && rumor->health == health) target = rumor->target;
-      if (check != nullptr && check->is_down) target = check->target;
-      if (!target.is_none() && !span_at(run_.log->node(target).down, each.at))
-        return detection(run_, {each.node, target, each.at});
-    }
-    return {};
-  }
-
-  // Follows the first outage that the leader had not noticed within the limit.
-  [[nodiscard]] Links of_slow_detection() const {
-    const auto bound = run_.schedule.expect.metrics.find(about_.name);
-    if (bound == run_.schedule.expect.metrics.end()) return {};
-    for (const Outage& each : run_.record.outages) {
-      const MonotonicTime due = each.from + Duration(bound->second.at_most.value_or(0));
-      const Links reasons = nondetection(run_, {leader_at(run_, due), each.node, due});
-      if (each.until < due || reasons.empty()) continue;
-      Links out = tree(outage_link(run_, each, due));
-      append(out, reasons);
-      return out;
-    }
-    return {};
-  }
-
-  [[nodiscard]] Links of_member() const {
-    if (about_.name == "false_suspicions") return of_false_alarm(fact::Health::suspect);
-    if (about_.name == "false_positives") return of_false_alarm(fact::Health::down);
-    if (about_.name.starts_with("detection_")) return of_slow_detection();
-    if (has_code("healthy-member-removed")) return removal(run_, violation_->node, symptom_);
-    if (about_.missed.code == unmet::kCoreRemoved.code)
-      return removal(run_, node_from_name(field("node")), symptom_);
-    if (const NodeId member = node_from_name(field("member"));
-        !member.is_none() && violation_ != nullptr) {
-      if (has_code("eviction")) return removal(run_, member, symptom_);
-      const bool has_observer = !violation_->node.is_none() && violation_->node != member;
-      const HealthView view{has_observer ? violation_->node : leader_at(run_, symptom_), member,
-                            symptom_};
-      const Links silent =
-          obstacles(run_, host_of(view.observer), {member}, {symptom_, symptom_}, Traffic::health);
-      if (Links out = silent.empty() ? detection(run_, view) : Links{}; !out.empty()) return out;
-      Links out = silent;
-      append(out, nondetection(run_, view));
-      return out;
-    }
-    return of_some_removal();
-  }
-
-  // A count is explained by the first removal, and other work by the last.
-  [[nodiscard]] Links of_some_removal() const {
-    const bool is_count = about_.name == "members_removed" || about_.name == "partitions_moved";
-    MonotonicTime since = is_count ? MonotonicTime{} : kForever;
-    if (has_code("too-few-owners") && of_recovery().empty()) since = {};
-    if (const auto idle = parse_integer(field("idle_since_ns")); idle && !has_code("election"))
-      since = MonotonicTime(Duration(*idle));
-    std::optional<HealthView> chosen;
-    for_each_fact<fact::MemberRemoved>(run_, symptom_,
-                                       [&](const Noted& noted, const auto& removed) {
-                                         if (noted.at >= since && !(is_count && chosen))
-                                           chosen = {noted.node, removed.node, noted.at};
-                                       });
-    return chosen ? removal(run_, chosen->target, chosen->at) : Links{};
-  }
-
-  // Follows the first change of a leader that is not earlier than `since`.
-  [[nodiscard]] Links of_takeover(bool is_of_cluster, MonotonicTime since) const {
-    std::map<std::optional<PartitionId>, NodeId> leaders;
-    for (const Noted& each : run_.log->facts()) {
-      const auto* const primary = std::get_if<fact::BecamePrimary>(&each.fact);
-      const auto* const leader = std::get_if<fact::BecameLeader>(&each.fact);
-      if (each.at > symptom_) break;
-      if (is_of_cluster ? leader == nullptr || leader->group != kClusterGroup : primary == nullptr)
-        continue;
-      const auto partition = primary == nullptr ? std::nullopt : std::optional(primary->partition);
-      const NodeId former = std::exchange(leaders[partition], each.node);
-      if (former.is_none() || each.at < since) continue;
-      return tree({.kind = former == each.node ? how::Elected::again : how::Elected::successor,
-                   .hosts = {host_of(each.node)},
-                   .peers = {host_of(former)},
-                   .at = each.at,
-                   .partition = partition},
-                  loss_of_role(run_, partition, {each.node, former, each.at}));
-    }
-    return {};
-  }
-
-  [[nodiscard]] Links of_leaders() const {
-    if (about_.name == "failovers" || about_.name == "elections")
-      return of_takeover(about_.name == "elections", {});
-    if (has_code("no-primary")) {
-      for (std::uint32_t p = 0; p < run_.record.partitions; ++p) {
-        if (to_name(PartitionId(p)) != field("partition")) continue;
-        const Links election = of_election(run_, PartitionId(p), {symptom_, symptom_});
-        return election.empty() ? no_failover(run_, PartitionId(p), {symptom_, symptom_})
-                                : election;
-      }
-    }
-    if (!has_code("election") && !has_code("map-change")) return {};
-    Links out = of_takeover(/*is_of_cluster=*/false, symptom_);
-    if (out.empty())
-      out = of_unrest(run_, {symptom_ - 3 * run_.schedule.node.raft.election.max, symptom_});
-    if (!out.empty()) return out;
-    if (has_code("map-change")) return of_false_alarm(fact::Health::down);
-    const std::vector<NodeId> nodes = cited_nodes(*violation_);
-    return nodes.empty()
-               ? out
-               : loss_of_role(run_, {}, {nodes.front(), leader_at(run_, symptom_ - 1ns), symptom_});
-  }
-
-  [[nodiscard]] Links of_copies() const {
-    const fact::FullCopyBegun* last = nullptr;
-    for_each_fact<fact::FullCopyBegun>(
-        run_, symptom_, [&last](const Noted& /*noted*/, const auto& copy) { last = &copy; });
-    if (last == nullptr ||
-        (about_.name != "full_copies" && !has_code("copy") && !has_code("repeated-copy")))
-      return {};
-    return full_copies_for(*run_.log, last->follower, last->partition, {{}, symptom_});
-  }
-
-  [[nodiscard]] Links of_recovery() const {
-    return failure_.name.starts_with("expect-") ? Links{} : of_unfinished(run_, symptom_);
   }
 
   // ---- The timeline ----
@@ -435,7 +158,7 @@ class Diagnoser {
   }
 
   [[nodiscard]] const Operation* answered_read() const {
-    const Operation* const read = operation("read");
+    const Operation* const read = about_.operation("read");
     return read != nullptr && is_answered_read(*read) ? read : nullptr;
   }
 
@@ -444,7 +167,7 @@ class Diagnoser {
     if (reaches_fault(known)) return known;
     const auto first = std::ranges::find_if(named_, [&](const Operation* each) {
       if (!known.empty()) return cited(*each) == known.front().request;
-      return each->invoked <= symptom_ && (about_.is_about_time || changes_key(each->kind));
+      return each->invoked <= symptom_ && (is_about_time() || changes_key(each->kind));
     });
     const Operation* const subject = first == named_.end() ? nullptr : *first;
     if (known.empty() && subject != nullptr && changes_key(subject->kind))
@@ -501,8 +224,8 @@ void Case::blame(CauseLink& link, const std::string& step) const {
 FailureCause::Symptom symptom_of(const Schedule& schedule, const RunRecord& record,
                                  const Explanation::Failure& failure, const Violation* violation) {
   const Subjects about = subjects_of({schedule, record}, failure, violation);
-  const Operation* shown = operation_in(about, violation, "read");
-  if (shown == nullptr) shown = operation_in(about, violation, "request");
+  const Operation* shown = about.operation("read");
+  if (shown == nullptr) shown = about.operation("request");
   if (shown == nullptr && about.is_of_step && !about.operations.empty())
     shown = about.operations.front();
   // A history is checked when the run ends, but its last operation in the evidence has spoiled it.
@@ -510,7 +233,8 @@ FailureCause::Symptom symptom_of(const Schedule& schedule, const RunRecord& reco
       !about.operations.empty())
     shown = std::ranges::max(about.operations, {}, &Operation::returned);
   if (shown == nullptr) return {failure.at};
-  if (!about.is_about_time && violation != nullptr && violation->fields.contains("request"))
+  if (about.topic != Topic::waiting && violation != nullptr &&
+      violation->fields.contains("request"))
     return {failure.at, cited(*shown)};  // Its effect may come after its answer.
   return {std::min(failure.at, shown->returned.value_or(shown->invoked + schedule.client.timeout)),
           cited(*shown)};

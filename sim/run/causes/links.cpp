@@ -63,6 +63,31 @@ CitedSetting replication_setting(const CausalLog& log, const std::string& name,
   return out;
 }
 
+CitedSetting limit_setting(std::string path, const ParamValue& value) {
+  CitedSetting out{std::move(path), rejoin::to_text(value)};
+  for (const std::uint32_t factor : {10U, 1000U}) {
+    ParamValue larger = value;
+    if (auto* const size = std::get_if<Size>(&larger); size && size->bytes < UINT64_MAX / factor)
+      size->bytes *= factor;
+    if (auto* const time = std::get_if<Duration>(&larger); time && *time < kNoLimit / factor)
+      *time *= factor;
+    if (auto* const count = std::get_if<std::int64_t>(&larger);
+        count && *count < INT32_MAX / factor)
+      *count = std::max<std::int64_t>(*count, 1) * factor;
+    if (larger != value) out.alternatives.push_back(rejoin::to_text(larger));
+  }
+  return out;
+}
+
+CitedSetting mechanism_limit(const NodeOptions& options, const std::string& mechanism,
+                             const std::string& name) {
+  const auto& all = options.sync.mechanisms;
+  const auto found = std::ranges::find(all, mechanism, &SyncOptions::Mechanism::name);
+  const std::string path = "sync." + mechanism + "." + name;
+  if (found == all.end() || !found->params.has(name)) return {path};
+  return limit_setting(path, found->params.all().at(name));
+}
+
 CitedSetting sync_setting(const NodeOptions& options) {
   const auto& all = options.sync.mechanisms;
   return {"sync", all.empty() ? "none" : join(all, "+", &SyncOptions::Mechanism::name)};

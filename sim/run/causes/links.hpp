@@ -42,6 +42,10 @@ void append_below(Links& links, const Links& more);
 // Returns a parameter of the replication strategy. Its value is empty if there is no such one.
 [[nodiscard]] CitedSetting replication_setting(const CausalLog& log, const std::string& name,
                                                std::vector<std::string> alternatives = {});
+// Return a limit with larger values to try. The first takes a size, a duration or an integer.
+[[nodiscard]] CitedSetting limit_setting(std::string path, const ParamValue& value);
+[[nodiscard]] CitedSetting mechanism_limit(const NodeOptions& options, const std::string& mechanism,
+                                           const std::string& name);
 // Returns `sync`, which stands for the choice of repair mechanisms.
 [[nodiscard]] CitedSetting sync_setting(const NodeOptions& options);
 

@@ -14,7 +14,7 @@ struct Obstacle {
   Links links{};
 };
 
-CauseLink act_link(const Provenance::Act& act) {
+CauseLink act_link(const Schedule& schedule, const Provenance::Act& act) {
   using enum InterferenceKind;
   CauseLink out{
       .kind = act.kind == slow_link ? delayed : act.kind, .hosts = {act.from}, .at = act.at};
@@ -22,21 +22,8 @@ CauseLink act_link(const Provenance::Act& act) {
   if (!out.is(paused, held) && act.delay != 0ns) out.duration = act.delay;
   if (!act.effect.is_none()) return out;
   if (out.is(lost)) out.settings = {{.path = "network.loss"}};
-  if (out.is(queued)) out.settings = {{.path = "host.service"}};
-  if (out.is(slow_disk)) out.settings = {{.path = "disk"}};
-  return out;
-}
-
-// Offers round rates that leave most of the network to clients.
-CitedSetting lower_throttle(const Schedule& schedule) {
-  const std::uint64_t throttle = schedule.node.sync.throttle_bytes_per_s;
-  const std::uint64_t rate = throttle != 0 ? throttle : schedule.network.bandwidth_bytes_per_s;
-  CitedSetting out{"fetch.throttle", rejoin::to_text(ParamValue(Size{throttle}))};
-  for (const std::uint64_t kilobytes : {rate / 5'000, rate / 20'000}) {
-    if (kilobytes == 0) continue;
-    out.alternatives.push_back(kilobytes < 1000 ? std::to_string(kilobytes) + "kB"
-                                                : std::to_string(kilobytes / 1000) + "MB");
-  }
+  if (out.is(queued)) out.settings = {{"host.service", rejoin::to_text(schedule.host.service)}};
+  if (out.is(slow_disk)) out.settings = {disk_limit(schedule.disk, act.delay)};
   return out;
 }
 
@@ -77,17 +64,13 @@ class ObstacleSearch {
   [[nodiscard]] bool is_between(const auto& each) const {
     return (each.from == host_ && each.to == peer_) || (each.from == peer_ && each.to == host_);
   }
-  [[nodiscard]] bool is_in_question(const Provenance::Message& each) const {
-    return each.sent >= time_.from && each.sent <= time_.until && is_between(each);
-  }
 
   // A node that has not learned of its removal still answers the other nodes.
   [[nodiscard]] bool has_answered() const {
-    return !is_client(host_) &&
-           std::ranges::any_of(run_.provenance->messages, [this](const auto& each) {
-             return is_in_question(each) && each.from == peer_ &&
-                    each.purpose != Purpose::membership && !each.is_dropped;
-           });
+    return !is_client(host_) && std::ranges::any_of(messages_, [this](const auto& each) {
+      return is_between(each) && each.from == peer_ && each.purpose != Purpose::membership &&
+             !each.is_dropped;
+    });
   }
 
   // A new disk stands in the way until its node is a member again, and has its data.
@@ -125,11 +108,10 @@ class ObstacleSearch {
 
   void offer_acts() {
     const auto& all = *run_.provenance;
-    const std::ptrdiff_t sent = std::ranges::count_if(
-        all.messages, [this](const auto& each) { return is_in_question(each); });
+    const std::ptrdiff_t sent =
+        std::ranges::count_if(messages_, [this](const auto& each) { return is_between(each); });
     std::map<std::string, std::ptrdiff_t> lost;
-    for (Provenance::Act act : all.acts) {
-      if (act.at > time_.until) break;
+    for (Provenance::Act act : all.acts_in(time_)) {
       const bool is_own = slows_host(act);
       if (act.at + act.delay < time_.from || !(is_own || is_between(act))) continue;
       const auto known = all.steps.find(act.effect);
@@ -146,7 +128,7 @@ class ObstacleSearch {
       const Duration stopped = act.kind != Interference::Kind::lost
                                    ? whole_
                                    : whole_ / (sent + 1) * std::min(++lost[step], sent + 1);
-      offer(step, act.delay == 0ns ? stopped : act.delay, act_link(act));
+      offer(step, act.delay == 0ns ? stopped : act.delay, act_link(run_.schedule, act));
     }
   }
 
@@ -155,12 +137,20 @@ class ObstacleSearch {
     const auto transit = [this](const Provenance::Message& each) {
       return std::min(each.ended, run_.record.virtual_end) - each.sent;
     };
-    for (const Provenance::Message& each : run_.provenance->messages) {
-      if (!is_in_question(each)) continue;
+    for (const Provenance::Message& each : messages_) {
+      if (!is_between(each)) continue;
       if (each.is_misaddressed)
         offer(
             "", whole_,
             {.kind = Kind::old_address, .hosts = {each.from}, .peers = {each.to}, .at = each.sent});
+      if (const std::uint64_t room = run_.schedule.network.queue_bytes;
+          each.has_overflowed && room != 0)
+        offer("", whole_,
+              {.kind = Kind::overflowed,
+               .hosts = {each.from},
+               .peers = {each.to},
+               .at = each.sent,
+               .settings = {limit_setting("network.queue", Size{room})}});
       if (each.purpose != Purpose::repair &&
           (slowest == nullptr || transit(each) > transit(*slowest)))
         slowest = &each;
@@ -186,21 +176,7 @@ class ObstacleSearch {
                .peers = {slowest->to},
                .at = slowest->sent,
                .duration = took}))
-      append_below(worst_.links, repair_ahead_of(*slowest));
-  }
-
-  [[nodiscard]] Links repair_ahead_of(const Provenance::Message& slow) const {
-    CauseLink out{
-        .kind = Kind::behind_repair, .at = slow.sent, .settings = {lower_throttle(run_.schedule)}};
-    for (const Provenance::Message& each : run_.provenance->messages) {
-      if (&each == &slow) break;
-      if (each.purpose != Purpose::repair || each.ended <= slow.sent ||
-          (each.from != slow.from && each.to != slow.to))
-        continue;
-      out.count += each.bytes;
-      if (each.bytes >= 1024) out.hosts = {each.to};
-    }
-    return out.count < 1024 ? Links{} : tree(out);
+      append_below(worst_.links, congestion(run_, *slowest));
   }
 
   const Case& run_;
@@ -209,6 +185,7 @@ class ObstacleSearch {
   Period time_;
   Traffic traffic_;
   Address peer_ = host_of(node_);
+  std::span<const Provenance::Message> messages_ = run_.provenance->sent_in(time_);
   Duration whole_ = time_.until - time_.from + 1ns;
   // A delay that is small in comparison with this time explains nothing.
   Duration scale_ =
@@ -223,8 +200,8 @@ std::optional<Duration> recent_delay(const Provenance& all, std::pair<Address, A
                                      MonotonicTime at) {
   constexpr std::size_t kSamples = 9;
   std::vector<Duration> delays;
-  for (auto each = all.messages.rbegin(); each != all.messages.rend() && delays.size() < kSamples;
-       ++each) {
+  const auto sent = all.sent_in({{}, at});
+  for (auto each = sent.rbegin(); each != sent.rend() && delays.size() < kSamples; ++each) {
     if (each->ended <= at && std::pair(each->from, each->to) == link && !each->is_dropped &&
         each->purpose != Purpose::repair)
       delays.push_back(each->ended - each->sent);

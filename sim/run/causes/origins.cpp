@@ -4,6 +4,7 @@
 
 #include "sim/faults/fault.hpp"
 #include "sim/run/causes/analyses.hpp"
+#include "sim/run/observers/outages.hpp"
 
 namespace rejoin::sim::why {
 
@@ -40,7 +41,7 @@ class OriginSearch {
     }
     if (link_.is(how::Arrival::down, how::Arrival::starting, how::Unsynced::at_crash,
                  how::Unsynced::at_halt, Kind::missing_after_restart, Kind::missing_on_disk,
-                 DropReason::host_down))
+                 DropReason::host_down, Kind::hints_lost))
       blame_outage(node_, &Outage::step);
     if (link_.is(how::Hint::lost, how::Hint::holder_down)) blame_outage(peer_, &Outage::step);
     if (link_.is(how::Disk::wiped, how::Disk::restored, Kind::data_wiped, Kind::founded))
@@ -52,6 +53,7 @@ class OriginSearch {
       blame_faults(
           [](const FaultSpec& each) { return each.traits.fails_io || each.traits.fills_disk; });
     if (link_.is(DropReason::partition, DropReason::loss)) blame_loss();
+    if (link_.is(DropReason::queue_full, DropReason::too_large)) cite_network();
     if (link_.is(Kind::old_address))
       blame_faults([](const FaultSpec& each) { return each.traits.changes_address; });
     if (link_.is(Kind::joined))
@@ -61,7 +63,23 @@ class OriginSearch {
       blame_faults([](const FaultSpec& each) { return each.kind == FaultClass::clock; });
   }
 
-  // This needs Case::provenance.
+  // These two need Case::provenance.
+  [[nodiscard]] Links limits() const {
+    const MonotonicTime end = link_.until.value_or(at_);
+    if (link_.is(how::Down::halted)) return full_disk();
+    if (link_.is(how::Tombstone::collected, how::Removal::collected)) return grace();
+    if (link_.is(how::Hint::pending)) {
+      const Outage* const outage = last_outage(node_, end);
+      const MonotonicTime back = outage == nullptr ? at_ : std::max(at_, outage->until);
+      return back < end ? exhausted_rate(run_, node_, {back, end}, peer_) : Links{};
+    }
+    if (!link_.is(how::Repair::running, Kind::repair_not_begun, Kind::first_copy, Kind::copying,
+                  Kind::still_repairing, Kind::long_repair, how::FullCopies::several))
+      return {};
+    const std::vector<RepairSpell> spells = repair_spells(*run_.log, node_, end);
+    return spells.empty() ? Links{} : exhausted_rate(run_, node_, {spells.back().time.from, end});
+  }
+
   [[nodiscard]] Links earlier_events() {
     if (link_.is(Kind::in_flight, Kind::not_replicated)) return delay();
     if (link_.is(Kind::not_member, how::Absence::removed)) return reasons_for_removal();
@@ -72,7 +90,10 @@ class OriginSearch {
       return change_of_members();
     if (link_.is(how::AcceptedOld::by_repair, how::Replaced::by_repair)) return late_hint();
     if (link_.is(how::Elected::successor) && all_.size() == 1) return last_order();
-    if (link_.is(Kind::copying)) return reason_for_copy();
+    if (link_.is(Kind::copying, Kind::still_repairing, Kind::long_repair,
+                 Kind::disk_filled_by_repair))
+      return reason_for_copy();
+    if (link_.is(Kind::only_holders)) return absences();
     if (link_.is(Kind::behind_repair)) return reason_for_repair();
     if (link_.is(Kind::old_map)) return return_of_removed();
     if (link_.is(Kind::retried_write)) return first_try();
@@ -116,6 +137,51 @@ class OriginSearch {
       }
       if (last != nullptr) run_.blame(link_, last->label);
     }
+  }
+
+  // A fault may have narrowed the network further than its settings do.
+  void cite_network() {
+    blame_loss();
+    const NetworkOptions& network = run_.schedule.network;
+    const bool is_queue = link_.is(DropReason::queue_full);
+    const std::uint64_t limit = is_queue ? network.queue_bytes : network.mtu_bytes;
+    if (limit != 0 && link_.steps.empty() && link_.state == LinkState::observed)
+      link_.settings = {limit_setting(is_queue ? "network.queue" : "network.mtu", Size{limit})};
+  }
+
+  [[nodiscard]] Links full_disk() const {
+    const std::uint64_t capacity = run_.schedule.disk.capacity_bytes;
+    if (link_.quote != kDiskWasFull || capacity == 0 || !link_.steps.empty()) return {};
+    CauseLink out{.kind = Kind::disk_filled,
+                  .hosts = link_.hosts,
+                  .at = at_,
+                  .settings = {limit_setting("disk.capacity", Size{capacity})}};
+    const std::vector<RepairSpell> spells = repair_spells(*run_.log, node_, at_);
+    if (!spells.empty() && std::ranges::count(run_.log->node(node_).halts_in_repair, at_) != 0) {
+      out.kind = Kind::disk_filled_by_repair;
+      out.partition = spells.back().partition;
+    }
+    return tree(out);
+  }
+
+  [[nodiscard]] Links grace() const {
+    const StoreOptions& store = run_.schedule.node.store;
+    if (store.tombstones != TombstoneRule::grace) return {};
+    return tree({.kind = Kind::tombstone_grace,
+                 .settings = {limit_setting("tombstones.grace", store.tombstone_grace)}});
+  }
+
+  [[nodiscard]] Links absences() const {
+    Links out;
+    for (const Address host : link_.hosts) {
+      const Outage* const outage = last_outage(node_of(host), at_);
+      if (outage != nullptr && outage->until > at_) {
+        out.push_back(outage_link(run_, *outage, at_));
+      } else {
+        out.push_back({.kind = Kind::outside, .hosts = {host}, .at = at_});
+      }
+    }
+    return out;
   }
 
   [[nodiscard]] Links delay() const {
@@ -162,8 +228,7 @@ class OriginSearch {
   [[nodiscard]] Links reasons_for_removal() {
     Links out = removal(run_, node_, at_);
     if (out.empty()) return {};
-    if (out.front().is(Kind::evicted))
-      link_.settings = {{.path = "membership.remove-after", .alternatives = {"never"}}};
+    link_.settings = out.front().settings;
     for (const std::string& step : out.front().steps) run_.blame(link_, step);
     out.erase(out.begin());
     for (CauseLink& each : out) --each.depth;
@@ -220,7 +285,9 @@ class OriginSearch {
   [[nodiscard]] Links reason_for_copy() {
     const PartitionId partition = link_.partition.value_or(PartitionId());
     Links out = gained(*run_.log, node_, partition, at_);
-    const Outage* const outage = last_outage(node_, at_);
+    // A halt that the copy has brought about is not its reason.
+    const Outage* const outage =
+        last_outage(node_, link_.is(Kind::disk_filled_by_repair) ? at_ - 1ns : at_);
     if (outage != nullptr &&
         (out.empty() || outage->has_new_disk || outage->until > out.front().at)) {
       CauseLink loss{.kind = Kind::new_disk, .hosts = link_.hosts, .at = outage->until};
@@ -270,7 +337,8 @@ class OriginSearch {
     const RequestId id = link_.request.value_or(CitedRequest{}).id;
     const Period time{at_,
                       std::min(link_.until.value_or(at_), at_ + run_.schedule.client.try_timeout)};
-    const bool was_answered = std::ranges::any_of(run_.provenance->messages, [&](const auto& each) {
+    const auto messages = run_.provenance->sent_in(time);
+    const bool was_answered = std::ranges::any_of(messages, [&](const auto& each) {
       return each.request == id && each.is_success && each.from == host_of(peer_) &&
              each.sent < time.until;
     });
@@ -308,11 +376,13 @@ class OriginSearch {
 
 Links traced(const Case& run, Links links, int levels) {
   for (CauseLink& each : links) OriginSearch(run, links, each).blame_steps();
-  if (run.provenance == nullptr || levels == 0) return links;
+  if (run.provenance == nullptr) return links;
   // From the end, so that insertions do not move the links that are still to come.
   for (auto i = std::ssize(links); i-- > 0;) {
     const auto link = links.begin() + i;
-    Links origins = traced(run, OriginSearch(run, links, *link).earlier_events(), levels - 1);
+    Links origins;
+    if (levels > 0)
+      origins = traced(run, OriginSearch(run, links, *link).earlier_events(), levels - 1);
     for (CauseLink& each : origins) each.depth += link->depth + 1;
     // The obstacle of a message comes before the repairs that might have made up for it.
     const bool is_clause =
@@ -322,6 +392,11 @@ Links traced(const Case& run, Links links, int levels) {
                            : std::find_if(link + 1, links.end(), [&link](const CauseLink& each) {
                                return each.depth <= link->depth;
                              });
+    // The text puts a limit first, so its place in the tree does not matter.
+    for (CauseLink each : traced(run, OriginSearch(run, links, *link).limits(), levels)) {
+      each.depth += link->depth + 1;
+      origins.push_back(std::move(each));
+    }
     links.insert(place, origins.begin(), origins.end());
   }
   return links;

@@ -3,6 +3,7 @@
 // A host that has moved keeps its first address.
 #pragma once
 
+#include <span>
 #include <tuple>
 
 #include "sim/system/observer.hpp"
@@ -29,7 +30,19 @@ class Provenance final : public RunObserver {
     bool is_success = false;
     bool is_misaddressed = false;
     bool is_dropped = false;
+    bool has_overflowed = false;  // a full queue dropped it
   };
+  struct Period {
+    MonotonicTime from{};
+    MonotonicTime until{};
+  };
+
+  // Unless `periods` is empty, messages, acts and the waits of requests are kept only within them.
+  explicit Provenance(std::vector<Period> periods = {});
+
+  // Return the messages that were sent in that time, and the acts that may have lasted into it.
+  [[nodiscard]] std::span<const Message> sent_in(Period time) const;
+  [[nodiscard]] std::span<const Act> acts_in(Period time) const;
 
   std::vector<Wait> waits;
   std::vector<Act> acts;
@@ -39,9 +52,7 @@ class Provenance final : public RunObserver {
   [[nodiscard]] bool wants_trace() const override { return true; }
   [[nodiscard]] FactSet audits() const override { return fact_set<fact::Waiting>(); }
   void on_start(const RunView& run) override { run_ = &run; }
-  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override {
-    waits.push_back({std::get<fact::Waiting>(fact), at, source.node});
-  }
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
   void on_interference(MonotonicTime at, const Interference& what) override;
   void on_send(MonotonicTime at, std::uint64_t event, Address from, Address to, ByteView frame,
@@ -61,7 +72,12 @@ class Provenance final : public RunObserver {
                std::uint64_t value);
   [[nodiscard]] Address host_at(Address address);
 
+  [[nodiscard]] bool is_wanted(MonotonicTime now);
+
   const RunView* run_ = nullptr;
+  std::vector<Period> periods_;  // that have yet to begin, with the next one last
+  MonotonicTime wanted_until_;
+  Duration longest_act_{};
   std::map<Address, Address> moved_;
   std::map<std::tuple<Address, Address, MessageKind>, std::vector<InFlight>> in_flight_;
 };

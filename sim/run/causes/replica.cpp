@@ -60,7 +60,7 @@ Links Replica::lack(bool with_repairs) const {
   Loss loss = end == nullptr ? never_stored() : Loss{tree(arrival(), destroyed(*end)), end->at};
   if (with_repairs && loss.repairable_since)
     append_below(loss.links, unrepaired(*loss.repairable_since));
-  if (loss.links.front().is(how::Unsent::not_owner))
+  if (loss.links.front().is(how::Unsent::not_owner, Kind::not_preloaded))
     append_below(loss.links, gained(log_, node_, partition_, now_.at));
   return loss.links;
 }
@@ -266,6 +266,7 @@ Links Replica::destroyed(const Noted& end) const {
 Replica::Loss Replica::never_stored() const {
   const std::vector<Span>& outages = log_.node(node_).down;
   const MonotonicTime done = std::min(now_.at, write_.returned.value_or(write_.invoked));
+  if (write_.id.client.is_none()) return {tree(link(Kind::not_preloaded)), done};
   std::optional<Span> down = during_write(outages);
   if (is_opaque_ && down) return {tree(during(Kind::down_without_write, *down)), done};
   if (is_opaque_) return {tree(link(Kind::not_stored, done))};
@@ -335,19 +336,48 @@ Links Replica::unrepaired(MonotonicTime since) const {
     if (out->from == MonotonicTime{}) return {link(how::Absence::never_joined), nothing};
     return tree(link(how::Absence::removed, out->from));
   }
-  if (Links repair = last_repair(since); !repair.empty()) return repair;
   const Noted* const hint = last_fact([this](const Noted& noted) {
     const auto* const kept = std::get_if<fact::HintStored>(&noted.fact);
     const auto* const ended = std::get_if<fact::HintEnded>(&noted.fact);
     return (kept != nullptr && kept->owner == node_) || (ended != nullptr && ended->owner == node_);
   });
-  if (hint != nullptr &&
+  Links out = hint == nullptr || ever_had() ? Links{} : dropped_hint(log_, *hint);
+  Links repair = last_repair(since);
+  if (repair.empty()) repair = other_repairs();
+  if (!repair.empty()) {
+    append(out, repair);
+    return out;
+  }
+  if (out.empty() && hint != nullptr &&
       (is_any<fact::HintStored>(hint->fact) || (hint->at >= since && !ever_had())))
     return fate_of_hint(log_, *hint, node_, now_);
   if (hint == nullptr && !ever_had() && log_.keeps_hints() && during_write(outside) &&
       during_write(log_.node(node_).down))
-    return {link(how::Hint::none), nothing};
-  return tree(nothing);
+    out = {link(how::Hint::none)};
+  // No pass can repair a node that is down.
+  const std::vector<Span>& outages = log_.node(node_).down;
+  const std::optional<Span> last = span(outages, now_.at, since);
+  const MonotonicTime back = last ? last->until.value_or(kForever) : since;
+  append(out, tree(nothing, has_leader_ || back > now_.at
+                                ? Links{}
+                                : rare_passes(log_.options(), now_.at - back)));
+  return out;
+}
+
+// A node repairs only a few partitions at a time.
+Links Replica::other_repairs() const {
+  const std::vector<RepairSpell> spells = repair_spells(log_, node_, now_.at);
+  if (has_leader_ || spells.empty() || spells.back().time.until) return {};
+  const auto& repairs = log_.node(node_).repairs;
+  const auto is_in_spell = [&](const Noted& each) {
+    return each.at >= spells.back().time.from && each.event <= now_.event;
+  };
+  if (repairs.contains(partition_) && std::ranges::any_of(repairs.at(partition_), is_in_spell))
+    return {};
+  CauseLink out = during(Kind::repair_not_begun, {spells.back().time.from, now_.at});
+  if (log_.options().sync.gate == GateMode::open)
+    out.settings = {{"read-fence", "open", {"fence"}}};
+  return tree(out);
 }
 
 Links Replica::last_repair(MonotonicTime since) const {
@@ -390,7 +420,7 @@ Links Replica::last_repair(MonotonicTime since) const {
     repair.quote = failed->reason;
     return tree(repair);
   }
-  if (repair.peers.empty() || write_.id.client.is_none()) return tree(repair);
+  if (repair.peers.empty()) return tree(repair);
   return tree(repair, omission(*start, std::get<fact::RepairCompleted>(end->fact)));
 }
 

@@ -61,6 +61,7 @@ class Replica {
   [[nodiscard]] Loss never_sent(MonotonicTime done) const;
   [[nodiscard]] how::Arrival fate_on_arrival(const ValueHop& hop) const;
   [[nodiscard]] Links last_repair(MonotonicTime since) const;
+  [[nodiscard]] Links other_repairs() const;
   [[nodiscard]] Links omission(const Noted& start, const fact::RepairCompleted& end) const;
 
   const CausalLog& log_;

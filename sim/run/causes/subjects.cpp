@@ -78,20 +78,115 @@ bool is_excess_of_successes(const Case& run, const std::string& metric) {
          run.record.metrics.at(metric) > std::max(bound->second.at_least, bound->second.equals);
 }
 
+bool is_too_rare(const Case& run, const std::string& metric) {
+  const auto bound = run.schedule.expect.metrics.find(metric);
+  return bound != run.schedule.expect.metrics.end() && run.record.metrics.contains(metric) &&
+         metric != "min_copies" && metric != "acknowledged_writes" &&
+         metric != "operations_per_s" &&
+         run.record.metrics.at(metric) < std::max(bound->second.at_least, bound->second.equals);
+}
+
+constexpr std::pair<std::string_view, Topic> kTopicsOfMetrics[] = {
+    {"lost_writes", Topic::data},
+    {"missing_keys", Topic::data},
+    {"stale_keys", Topic::data},
+    {"hints_dropped", Topic::data},
+    {"false_suspicions", Topic::false_alarm},
+    {"false_positives", Topic::false_alarm},
+    {"detection_first_ns", Topic::slow_detection},
+    {"detection_last_ns", Topic::slow_detection},
+    {"members_removed", Topic::removal},
+    {"partitions_moved", Topic::removal},
+    {"failovers", Topic::takeover},
+    {"elections", Topic::takeover},
+    {"full_copies", Topic::full_copies},
+    {"converged_after_ns", Topic::slow_recovery},
+    {"redundant_after_ns", Topic::slow_recovery},
+};
+
+constexpr std::pair<std::string_view, Topic> kTopicsOfCodes[] = {
+    {"both-served", Topic::second_cluster},
+    {"both-running", Topic::second_cluster},
+    {"healthy-member-removed", Topic::removal},
+    {"eviction", Topic::removal},
+    {"no-primary", Topic::no_primary},
+    {"election", Topic::unrest},
+    {"map-change", Topic::unrest},
+    {"copy", Topic::full_copies},
+    {"repeated-copy", Topic::full_copies},
+};
+
+// It does not know yet whether the operations were slow or wrong.
+Topic topic_of(const Subjects& about) {
+  for (const auto& [metric, topic] : kTopicsOfMetrics) {
+    if (about.violation == nullptr && about.name == metric) return topic;
+  }
+  for (const auto& [code, topic] : kTopicsOfCodes) {
+    if (about.has_code(code)) return topic;
+  }
+  if (!about.operations.empty()) return Topic::data;
+  if (about.missed.code == unmet::kCoreRemoved.code) return Topic::removal;
+  if (about.violation == nullptr)
+    return about.failure.name.starts_with("expect-") ? Topic::other : Topic::unfinished;
+  if (!about.violation->key.empty() || !cited_requests(*about.violation).empty())
+    return Topic::data;
+  if (!about.field("member").empty()) return Topic::health;
+  return about.field("idle_since_ns").empty() ? Topic::unfinished : Topic::unrest;
+}
+
 }  // namespace
 
-const Operation* operation_in(const Subjects& subjects, const Violation* violation,
-                              const std::string& field) {
-  if (violation == nullptr || !violation->fields.contains(field)) return nullptr;
-  const auto found = std::ranges::find_if(subjects.operations, [&](const Operation* each) {
-    return to_name(each->id) == violation->fields.at(field);
+std::string Subjects::field(const std::string& key) const {
+  if (violation == nullptr) return missed.field(key);
+  return violation->fields.contains(key) ? violation->fields.at(key) : "";
+}
+
+const Operation* Subjects::operation(const std::string& key) const {
+  if (violation == nullptr || !violation->fields.contains(key)) return nullptr;
+  const auto found = std::ranges::find_if(operations, [&](const Operation* each) {
+    return to_name(each->id) == violation->fields.at(key);
   });
-  return found == subjects.operations.end() ? nullptr : *found;
+  return found == operations.end() ? nullptr : *found;
+}
+
+std::vector<const Operation*> examined_operations(const Subjects& about) {
+  constexpr std::size_t kSample = 16;
+  const std::vector<const Operation*>& all = about.operations;
+  std::vector<const Operation*> out;
+  for (std::size_t i = 0; i < all.size(); i += all.size() / kSample + 1) out.push_back(all[i]);
+  if (!all.empty()) out.push_back(all[all.size() / 2]);
+  return out;
+}
+
+CountedWrite counted_write(const CausalLog& log, const Subjects& about) {
+  const World& world = log.world();
+  const CausalLog::Instant end{about.failure.at, about.failure.event};
+  if (const auto& dropped = log.firsts().dropped_hint; dropped && about.name == "hints_dropped") {
+    const auto& hint = std::get<fact::HintEnded>(dropped->fact);
+    return {world.find_write(hint.origin), hint.owner, {dropped->at, dropped->event}};
+  }
+  const Copy wrong = about.name == "missing_keys" ? Copy::missing : Copy::stale;
+  for (const KeyHistory* history : world.histories()) {
+    if (about.name == "lost_writes") {
+      const WriteFate loss = world.durability().fate_of(world, *history, /*is_over=*/true);
+      if (loss.state == WriteFate::State::lost)
+        return {
+            loss.write, {}, loss.when ? CausalLog::Instant{loss.when->at, loss.when->event} : end};
+    } else if (about.name == "missing_keys" || about.name == "stale_keys") {
+      for (const NodeId owner : world.live_owners(history->partition)) {
+        if (world.copy_of(owner, *history) == wrong && !history->newest.empty())
+          return {&history->writes[history->newest.front()], owner, end};
+      }
+    } else {
+      break;
+    }
+  }
+  return {};
 }
 
 Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
                      const Violation* violation) {
-  Subjects out{.name = failure.name};
+  Subjects out{.failure = failure, .violation = violation, .name = failure.name};
   std::vector<const Operation*>& all = out.operations;
   if (violation != nullptr) {
     const std::vector<RequestId> listed = cited_requests(*violation);
@@ -100,7 +195,7 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
                            [&ids](const Operation& each) { return ids.contains(each.id); });
     std::ranges::reverse(all);
     for (const char* field : {"read", "request", "write", "missed"}) {
-      const Operation* const main = operation_in(out, violation, field);
+      const Operation* const main = out.operation(field);
       std::ranges::stable_partition(all, [main](const Operation* each) { return each == main; });
     }
   } else {
@@ -111,6 +206,7 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
     if (out.missed.code == unmet::kNeverFired.code) out.name.clear();
   }
   const std::string& name = out.name;
+  bool is_about_time = false;
   if (out.missed.code == unmet::kStepResult.code) {
     const auto step = std::ranges::find(run.schedule.timeline, name, &Step::label);
     const auto expected = std::get<action::Operate>(step->action).expect;
@@ -118,32 +214,35 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
       return each.label == name && each.result != expected;
     });
     out.is_of_step = true;
-    out.is_about_time = !all.empty() && is_unserved(*all.front());
+    is_about_time = !all.empty() && is_unserved(*all.front());
   } else if (is_excess_of_successes(run, name)) {
-    return out;
+    all.clear();
   } else if (violation == nullptr && name.find("latency") != std::string::npos) {
     all = slow_operations(run, name);
-    out.is_about_time = out.is_latency = true;
+    is_about_time = out.is_latency = true;
   } else if (name.starts_with("unavailable") || name.find("operations") != std::string::npos ||
              name == "acknowledged_writes") {
     const auto failed = operations_where(run.record, [&](const Operation& each) {
       return each.invoked <= failure.at && is_unserved(each);
     });
     all.insert(all.end(), failed.begin(), failed.end());
-    out.is_about_time = true;
+    is_about_time = true;
   } else if (run.log != nullptr && (name == "stale_reads" || name == "missing_reads")) {
-    all = operations_where(run.record, [&run](const Operation& each) {
-      return run.log->read(each.id).missed != RequestId{};
-    });
+    const CausalLog::Firsts& firsts = run.log->firsts();
+    const auto& read = name == "missing_reads" ? firsts.missing_read : firsts.stale_read;
+    if (read) all = {&*read};
   } else {
-    out.is_about_time = name.ends_with("-serves") || name == "last-reads-answered";
+    is_about_time = name.ends_with("-serves") || name == "last-reads-answered";
     if (violation != nullptr && violation->fields.contains("first_probe") && !all.empty()) {
-      out.is_about_time = true;
+      is_about_time = true;
       out.is_latency = !is_unserved(*all.front());
     }
     if (violation != nullptr && violation->fields.contains("outage_ns") && !all.empty())
       all.insert(all.begin(), longest_wait(run, *violation, *all.front()));
   }
+  out.topic = is_about_time && !all.empty() ? Topic::waiting : topic_of(out);
+  if (violation != nullptr && is_of_rule(failure)) out.topic = Topic::rule;
+  if (is_too_rare(run, name)) out.topic = Topic::too_rare;
   return out;
 }
 

@@ -230,6 +230,7 @@ Links removal(const Case& run, NodeId node, MonotonicTime until) {
   const NodeId leader = leader_at(run, at);
   link.kind = Kind::evicted;
   link.peers = {host_of(leader)};
+  link.settings = {{.path = "membership.remove-after", .alternatives = {"never"}}};
   Links reasons = detection(run, {leader, node, at});
   if (reasons.empty()) {
     // The node has come back as a new member, or an earlier leader has proposed the removal.

@@ -40,7 +40,7 @@ std::vector<CitedSetting> settings_behind(const Case& run, For what) {
     case For::expiry:
       return {CitedSetting{"client.try-timeout", rejoin::to_text(run.schedule.client.try_timeout)}};
     case For::queue:
-      return {CitedSetting{"host.queue", std::to_string(run.schedule.host.queue)}};
+      return {limit_setting("host.queue", std::int64_t{run.schedule.host.queue})};
     case For::later_term:
       if (run.schedule.node.raft.pre_vote) return {};
       return {{"raft.pre-vote", "false", {"true"}}};
@@ -107,10 +107,7 @@ Links catch_up_of(const Case& run, NodeId node, PartitionId partition, Monotonic
     return tree(out);
   }
   if (!is_any<fact::RepairStarted>(last.fact) || span_at(run.log->node(node).down, at)) return {};
-  if (const std::uint64_t rate = run.schedule.node.sync.throttle_bytes_per_s; rate != 0) {
-    const auto text = [](std::uint64_t bytes) { return rejoin::to_text(ParamValue(Size{bytes})); };
-    out.settings = {{"fetch.throttle", text(rate), {text(10 * rate), text(100 * rate)}}};
-  }
+  out.until = at;
   return tree(out);
 }
 
@@ -370,8 +367,9 @@ Links of_operation(const Case& run, const Operation& operation, MonotonicTime sy
   std::vector<NodeId> asked;
   std::vector<const Provenance::Message*> messages;
   std::set<std::pair<RequestId, NodeId>> served;
-  for (const Provenance::Message& each : run.provenance->messages) {
-    if (!is_its(each.request) || each.sent > time.until) continue;
+  for (const Provenance::Message& each :
+       run.provenance->sent_in({reads_first ? MonotonicTime{} : time.from, time.until})) {
+    if (!is_its(each.request)) continue;
     messages.push_back(&each);
     if (is_client(each.from)) asked.emplace_back(each.to.value);
     if (each.is_success && is_unserved(operation))

@@ -78,34 +78,6 @@ Links of_sibling(const CausalLog& log, const Operation& read, const Operation& m
                .settings = {{.path = "client.read-first", .alternatives = {"true"}}}});
 }
 
-// No message ever carried a preloaded write, so an owner has either lost it or come later.
-Links of_preloaded(const CausalLog& log, const Operation& write, NodeId node, Instant now) {
-  const PartitionId partition = log.world().partition_of_key(write.key);
-  std::vector<NodeId> owners;
-  for (const auto& [id, each] : log.world().nodes()) {
-    if (owned_at(log, id, partition, now.at)) owners.push_back(id);
-  }
-  if (!node.is_none() && std::ranges::count(owners, node) == 0)
-    return tree({.kind = Kind::not_owner,
-                 .hosts = {host_of(node)},
-                 .peers = hosts_of(owners),
-                 .partition = partition});
-  Links out = empty_leader(log, write.key, now);
-  if (!out.empty()) return out;
-  for (const NodeId owner : node.is_none() ? owners : std::vector{node}) {
-    const Replica replica(log, write, owner, now);
-    Links loss = gained(log, owner, partition, now.at);
-    for (const Instant wipe : log.node(owner).wipes) {
-      if (wipe.event <= now.event && owned_at(log, owner, partition, wipe.at))
-        loss = tree(replica.link(Kind::data_wiped, wipe.at));
-    }
-    if (loss.empty()) continue;
-    append_below(loss, replica.unrepaired(loss.front().at.value_or(now.at)));
-    append(out, loss);
-  }
-  return out.empty() ? tree({.kind = Kind::preload_missing}) : out;
-}
-
 // A node that has its own link needs no second one as the source of an older value.
 Links without_repeated_sources(const Links& links) {
   Links out;
@@ -135,19 +107,29 @@ std::vector<CitedSetting> weak_levels(const CausalLog& log, const Operation& rea
   return out;
 }
 
+// No leader has acknowledged a preloaded write.
+Links failover_without(const CausalLog& log, const Operation& write, Instant now) {
+  return write.id.client.is_none() ? empty_leader(log, write.key, now)
+                                   : lossy_failover(log, write, now);
+}
+
+void append_end(Links& links, const CausalLog& log, const Operation& write, Instant now) {
+  const Links end = last_copies(log, write, now, links);
+  // Each owner's own hint is then part of that.
+  if (has_kind(end, Kind::only_hints))
+    std::erase_if(links, [](const CauseLink& each) {
+      return std::holds_alternative<how::Hint>(each.kind) ||
+             each.is(Kind::hint_over_cap, Kind::hint_over_window, Kind::hint_expired);
+    });
+  append(links, end);
+}
+
 Links of_read(const CausalLog& log, const Operation& read, const Operation& missed) {
   const Instant now = log.read(read.id).returned;
-  if (missed.id.client.is_none()) {
-    Links out;
-    for (const NodeId node :
-         read.level == kUnstatedConsistency ? std::vector{read.served_by} : copies_read(log, read))
-      append(out, of_preloaded(log, missed, node, now));
-    return out;
-  }
   if (!log.world().shows_stores()) return tree({.kind = how::Unknown::stores_hidden});
   if (now.at != read.returned) return tree({.kind = how::Unknown::replay_diverged});
   if (Links out = deposed_leader(log, read, missed); !out.empty()) return out;
-  if (Links out = lossy_failover(log, missed, now); !out.empty()) return out;
+  if (Links out = failover_without(log, missed, now); !out.empty()) return out;
   if (Links out = of_sibling(log, read, missed); !out.empty()) return out;
   Links out = old_map(log, missed);
   std::vector<NodeId> nodes{read.served_by};
@@ -164,6 +146,7 @@ Links of_read(const CausalLog& log, const Operation& read, const Operation& miss
                    .settings = weak_levels(log, read, missed)});
   }
   for (const NodeId node : nodes) append(out, of_copy(log, read, missed, node));
+  append_end(out, log, missed, now);
   return without_repeated_sources(out);
 }
 
@@ -173,8 +156,7 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
   const bool counts_siblings =
       violation.code == "diverged" && tracks_causality(log.options().store.versions);
   constexpr std::size_t kNodesMax = 5;
-  if (write.id.client.is_none()) return of_preloaded(log, write, suspect, now);
-  if (Links out = lossy_failover(log, write, now); !out.empty()) return out;
+  if (Links out = failover_without(log, write, now); !out.empty()) return out;
   const PartitionId partition = log.world().partition_of_key(write.key);
   const auto holds = [&](NodeId node) {
     return Replica(log, write, node, now, counts_siblings).has();
@@ -184,8 +166,7 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
     return holds(each.first) && !span_at(log.node(each.first).outside, now.at);
   });
   const bool is_of_node = !suspect.is_none() && !holds(suspect);
-  Links lacks;
-  std::size_t count = 0;
+  std::vector<Links> lacks;
   for (const auto& [id, node] : log.world().nodes()) {
     const Replica replica(log, write, id, now, counts_siblings);
     const bool owns = log.maps().empty() ? log.world().map().owns(id, partition)
@@ -195,22 +176,23 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
     // Holding nothing is as good as holding a delete.
     const bool is_behind =
         !replica.has() && (write.kind != OperationKind::remove || replica.has_record());
-    if (!matters || !is_behind || count == kNodesMax) continue;
-    append(lacks, replica.lack(/*with_repairs=*/is_held));
-    ++count;
+    if (matters && is_behind) lacks.push_back(replica.lack(/*with_repairs=*/is_held));
   }
-  Links out = lacks.empty() ? Links{} : old_map(log, write);
+  if (lacks.empty()) return {};
+  // If a replica has rejected the write, it does not matter that another had yet to get it.
+  if (std::ranges::any_of(lacks,
+                          [](const Links& each) { return has_kind(each, Kind::kept_other); }))
+    std::erase_if(lacks, [](const Links& each) { return has_kind(each, Kind::in_flight); });
+  Links listed;
+  for (std::size_t i = 0; i < std::min(lacks.size(), kNodesMax); ++i) append(listed, lacks[i]);
+  if (lacks.size() > kNodesMax)
+    listed.push_back(
+        {.kind = Kind::other_replicas, .request = cited(write), .count = lacks.size() - kNodesMax});
+  Links out = old_map(log, write);
   if (out.empty()) out = stranding_move(log, write, now);
-  std::vector<NodeId> holders;
-  for (const auto& [id, copies] : log.copies(write.key)) {
-    if (holds(id)) holders.push_back(id);
-  }
-  if (out.empty() && !lacks.empty() && !is_held && !holders.empty())
-    out = tree({.kind = Kind::held_outside,
-                .hosts = hosts_of(holders),
-                .at = now.at,
-                .request = cited(write)});
-  append(out, without_repeated_sources(lacks));
+  const bool has_end = !out.empty() || lacks.size() > kNodesMax;
+  append(out, without_repeated_sources(listed));
+  if (!has_end) append_end(out, log, write, now);
   return out;
 }
 

@@ -2,8 +2,30 @@
 #include "sim/run/causes/why_parts.hpp"
 
 #include <algorithm>
+#include <tuple>
+
+#include "model/records/hint_ends.hpp"
 
 namespace rejoin::sim::why {
+
+Links dropped_hint(const CausalLog& log, const Noted& last) {
+  const auto* const ended = std::get_if<fact::HintEnded>(&last.fact);
+  if (ended == nullptr) return {};
+  const std::tuple<const char*, Kind, const char*> limits[] = {
+      {hint_end::kTooMany, Kind::hint_over_cap, "cap"},
+      {hint_end::kAwayTooLong, Kind::hint_over_window, "window"},
+      {hint_end::kOlderThanWindow, Kind::hint_expired, "window"},
+      {hint_end::kOlderThanLifetime, Kind::hint_expired, "lifetime"}};
+  for (const auto& [how, kind, name] : limits) {
+    if (ended->how != how) continue;
+    return tree({.kind = kind,
+                 .hosts = {host_of(last.node)},
+                 .peers = {host_of(ended->owner)},
+                 .at = last.at,
+                 .settings = {mechanism_limit(log.options(), "hinted-handoff", name)}});
+  }
+  return {};
+}
 
 Links fate_of_hint(const CausalLog& log, const Noted& last, NodeId owner, Instant now) {
   CauseLink link{.kind = how::Hint::pending,
@@ -20,10 +42,12 @@ Links fate_of_hint(const CausalLog& log, const Noted& last, NodeId owner, Instan
     const Params& params = each.params;
     return each.name == "hinted-handoff" && params.has("durable") && !params.get<bool>("durable");
   });
+  link.until = now.at;
   for (const Span& down : log.node(last.node).down) {
     if (down.from < last.at || down.from > now.at) continue;
     link.kind = is_volatile ? how::Hint::lost : how::Hint::holder_down;
     link.at = down.from;
+    link.until.reset();
     if (is_volatile) link.settings.push_back({"sync.hinted-handoff.durable", "false", {"true"}});
     break;
   }

@@ -222,7 +222,11 @@ Links awaited_snapshot(const CausalLog& log, const Noted& start, Instant now) {
   const auto own = node.logs.find(group_of_partition(partition));
   const auto outrun = own == node.logs.end() ? std::nullopt : span_at(own->second.outrun, now.at);
   if (!outrun) return {};
-  return tree({.kind = Kind::needs_snapshot, .hosts = {host_of(start.node)}, .at = outrun->from});
+  const auto kept = static_cast<std::int64_t>(log.options().raft.trailing_entries);
+  return tree({.kind = Kind::needs_snapshot,
+               .hosts = {host_of(start.node)},
+               .at = outrun->from,
+               .settings = {limit_setting("raft.trailing-entries", kept)}});
 }
 
 Links full_copies_for(const CausalLog& log, NodeId follower, PartitionId partition,
@@ -246,7 +250,7 @@ Links full_copies_for(const CausalLog& log, NodeId follower, PartitionId partiti
   using enum fact::FullCopyBegun::Reason;
   CauseLink reason{.kind = std::get<fact::FullCopyBegun>(last->fact).reason};
   if (reason.is(log_too_short))
-    reason.settings = {{.path = "sync.delta-log.backlog", .alternatives = {"1GiB"}}};
+    reason.settings = {mechanism_limit(log.options(), "delta-log", "backlog")};
   if (reason.is(buffer_overflow)) reason.settings = {replication_setting(log, "buffer", {"1GiB"})};
   return tree(copies, {reason});
 }

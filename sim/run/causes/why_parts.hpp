@@ -30,7 +30,9 @@ using Noted = CausalLog::Noted;
 
 // ---- Hints (why_hints.cpp) ----
 
-// `last` is the latest HintStored or HintEnded for that owner.
+// `last` is the latest HintStored or HintEnded for an owner. A limit has ended that hint.
+[[nodiscard]] Links dropped_hint(const CausalLog& log, const Noted& last);
+// Says how far any other hint got.
 [[nodiscard]] Links fate_of_hint(const CausalLog& log, const Noted& last, NodeId owner,
                                  Instant now);
 // The cluster keeps hints, but stored none for a write that a node confirmed before its sync.
@@ -39,6 +41,27 @@ using Noted = CausalLog::Noted;
 // repair.
 [[nodiscard]] std::vector<Address> hint_source(const CausalLog& log, RequestId write, NodeId owner,
                                                MonotonicTime at);
+
+// ---- The end of a write (why_holders.cpp) ----
+
+// No running member has the write. This says where its last copies were, and what became of them.
+// It leaves out the losses of the nodes that `known` already follows.
+[[nodiscard]] Links last_copies(const CausalLog& log, const Operation& write, Instant now,
+                                const Links& known);
+
+// ---- Repairs (limits.cpp) ----
+
+// A time in which a node's repairs followed one another without a pause.
+struct RepairSpell {
+  Span time;
+  PartitionId partition;  // of its last repair
+  bool has_changed_data = false;
+};
+// Returns those that had begun by then, in order. Only the last one can still be running.
+[[nodiscard]] std::vector<RepairSpell> repair_spells(const CausalLog& log, NodeId node,
+                                                     MonotonicTime now);
+// Less than one period of the most frequent pass lies in that time.
+[[nodiscard]] Links rare_passes(const NodeOptions& options, Duration time);
 
 // ---- Leaders and owners (why_leaders.cpp) ----
 

@@ -15,10 +15,20 @@ std::string loss_text(const fact::DiskHarmed& harm) {
 
 }  // namespace
 
+// An operation on a disk that no fault has ever made fail can only have failed for lack of room.
+bool OutageRecorder::is_full(NodeId node) const {
+  const auto has_it = [node](const auto& step) {
+    return std::ranges::count(step.second, node) != 0;
+  };
+  return std::ranges::any_of(full_, has_it) ||
+         (has_capacity_ && std::ranges::none_of(failing_, has_it));
+}
+
 void OutageRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   const NodeId node = source.node;
   if (const auto* const fault = std::get_if<fact::FaultInjected>(&fact)) {
     if (fault->traits.fills_disk) full_[fault->label] = fault->nodes;
+    if (fault->traits.fails_io) failing_[fault->label] = fault->nodes;
     const auto stops = [](const Claim& each) {
       return each.hold == Hold::kills || each.hold == Hold::cycles || each.hold == Hold::renews;
     };
@@ -44,12 +54,8 @@ void OutageRecorder::after_fact(MonotonicTime at, const FactSource& source, cons
          .step = halt == nullptr || halt->code == HaltCode::departed ? steps_[node] : "",
          .halt = halt == nullptr ? "" : halt->reason,
          .lost_files = std::exchange(harmed_[node], {})});
-    for (const auto& [step, nodes] : full_) {
-      if (halt == nullptr || halt->code != HaltCode::disk_failed ||
-          std::ranges::count(nodes, node) == 0)
-        continue;
-      record_.outages.back().halt = "its disk was full";
-    }
+    if (halt != nullptr && halt->code == HaltCode::disk_failed && is_full(node))
+      record_.outages.back().halt = kDiskWasFull;
   } else if (latest_.contains(node)) {
     Outage& outage = record_.outages[latest_.at(node)];
     outage.until = std::min(outage.until, at);

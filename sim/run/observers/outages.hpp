@@ -6,10 +6,16 @@
 
 namespace rejoin::sim {
 
+// Outage::halt of a node whose disk had no room left.
+inline constexpr const char* kDiskWasFull = "its disk was full";
+
 class OutageRecorder final : public RunObserver {
  public:
   explicit OutageRecorder(RunRecord& record) : record_(record) {}
 
+  void on_start(const RunView& run) override {
+    has_capacity_ = run.schedule.disk.capacity_bytes != 0;
+  }
   [[nodiscard]] FactSet interests() const override {
     using namespace fact;
     return fact_set<FaultInjected, FaultEnded, ProcessCrashed, ProcessHalted, ProcessStarted,
@@ -19,11 +25,15 @@ class OutageRecorder final : public RunObserver {
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
 
  private:
+  [[nodiscard]] bool is_full(NodeId node) const;
+
   RunRecord& record_;
+  bool has_capacity_ = false;
   std::map<NodeId, std::string> steps_;   // the last that could stop or start each node
   std::map<NodeId, std::size_t> latest_;  // in RunRecord::outages
-  std::map<NodeId, std::vector<std::string>> harmed_;  // files, until the node next stops
-  std::map<std::string, std::vector<NodeId>> full_;    // disks, by step
+  std::map<NodeId, std::vector<std::string>> harmed_;   // files, until the node next stops
+  std::map<std::string, std::vector<NodeId>> full_;     // disks, by step
+  std::map<std::string, std::vector<NodeId>> failing_;  // likewise
 };
 
 }  // namespace rejoin::sim

@@ -98,14 +98,14 @@ std::optional<FollowedWrite> followed_write(const Case& run, const Explanation::
                                             const Violation* violation, MonotonicTime symptom) {
   const RunRecord& record = run.record;
   const Subjects about = subjects_of(run, failure, violation);
-  if (about.is_about_time) return std::nullopt;
-  const Operation* read = operation_in(about, violation, "read");
+  if (about.topic == Topic::waiting) return std::nullopt;
+  const Operation* read = about.operation("read");
   if (about.is_of_step && !about.operations.empty()) read = about.operations.front();
   if (read != nullptr && read->kind != OperationKind::read) return std::nullopt;
 
   FollowedWrite out{.node = violation == nullptr ? NodeId() : violation->node};
   for (const char* const field : {"write", "delete", "missed"}) {
-    if (const Operation* const named = operation_in(about, violation, field)) out.write = named;
+    if (const Operation* const named = about.operation(field)) out.write = named;
   }
   if (out.write == nullptr && read != nullptr)
     out.write = following::missed_by(record, *read, about);
