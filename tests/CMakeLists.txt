@@ -104,7 +104,8 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
     search_reports availability
     rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
-    procedures write_fates fault_ends first_screen omissions as_asked absent_replicas one_cause lasting_harm)
+    procedures write_fates fault_ends first_screen omissions as_asked absent_replicas one_cause lasting_harm
+    limits)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
@@ -134,6 +135,10 @@ rejoin_test("oracles/causes: the causes of generated failures are true" TIER ext
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin})
 rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 1000)
+rejoin_test("oracles/causes: more preloaded keys do not change a cause" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/oracles/causes/sizes.py ${rejoin} --failures 10)
+rejoin_test("oracles/causes: more preloaded keys change none of 200 causes" TIER nightly TARGETS rejoin
+  COMMAND python3 -B ${here}/oracles/causes/sizes.py ${rejoin} --seed 1001 --failures 200)
 rejoin_test("e2e/cli: inputs are not overwritten, and names may start with x-" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cli/inputs.py ${rejoin})
 rejoin_test("e2e/cli: time limits end endless runs, and long work prints lines" TIER default

@@ -58,6 +58,7 @@ enum class PlainKind : std::uint16_t {
   stopped_following,
   needs_snapshot,
   repair_not_begun,
+  slow_transfer,
   pass_period,
   only_holders,
   hint_given_up,

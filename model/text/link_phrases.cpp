@@ -78,7 +78,8 @@ constexpr LinkPhrase kAll[] = {
     {Kind::not_member, "not-member",
      "{hosts} {was not a member/were not members} of the cluster[ from {since}][ until "
      "{until}]{step}, so {it was/they were} not sent the {noun}"},
-    {Kind::not_preloaded, "not-preloaded", "{hosts} did not own {partition} then"},
+    {Kind::not_preloaded, "not-preloaded",
+     "{hosts} {was/were} not among the first owners of {partition}"},
     {how::Unsent::not_owner, "not-owner-then",
      "{hosts} did not own {partition} at the time of the {noun}, so {it was/they were} not sent "
      "it"},
@@ -229,6 +230,8 @@ constexpr LinkPhrase kAll[] = {
      "({settings})]"},
     {Kind::repair_not_begun, "repair-not-begun",
      "; {it was/they were} still repairing other partitions, and had not begun {partition}"},
+    {Kind::slow_transfer, "slow-transfer",
+     ". The repair of {hosts} was limited to {value} a second (`{setting}`)"},
     {Kind::pass_period, "pass-period", "`{name}` begins a pass only every {value} (`{setting}`)"},
     {Kind::only_holders, "only-holders", ". Only {hosts} still had {write}", ", but "},
     {Kind::hint_given_up, "hint-given-up",

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "model/records/hint_ends.hpp"
+#include "model/text/hint_ends.hpp"
 #include "protocols/audit/node_audit.hpp"
 
 namespace rejoin::sync_detail {

@@ -86,7 +86,8 @@ bool needs_survey(const Schedule& schedule, const RunRecord& record) {
          std::ranges::count(record.unmet(), unmet::kMetric.code, &Diagnosis::code) != 0;
 }
 
-void add_failure(Focus& focus, const why::Case& run, const Explanation::Failure& failure) {
+void add_failure(Focus& focus, const why::Case& run, const Explanation::Failure& failure,
+                 const NumberedKeys& preloaded) {
   const auto& all = run.record.violations;
   const auto first = std::ranges::find(all, failure.name, &Violation::invariant);
   const Violation* const violation = first == all.end() ? nullptr : &*first;
@@ -94,6 +95,12 @@ void add_failure(Focus& focus, const why::Case& run, const Explanation::Failure&
   const MonotonicTime symptom = why::symptom_of(run.schedule, run.record, failure, violation).at;
   focus.periods.push_back({symptom - why::kMeasuredTime, failure.at});
   if (violation != nullptr && !violation->key.empty()) focus.keys.insert(violation->key);
+  // No history has preloaded writes. Their numbers count the keys from 1.
+  for (const RequestId id :
+       violation == nullptr ? std::vector<RequestId>() : cited_requests(*violation)) {
+    if (id.client.is_none() && id.n != 0 && id.n <= preloaded.count)
+      focus.keys.insert(preloaded.at(id.n - 1));
+  }
   std::vector<const Operation*> operations =
       about.topic == why::Topic::waiting ? why::examined_operations(about) : about.operations;
   if (const auto counted =
@@ -144,7 +151,7 @@ Focus focus_of(const Schedule& schedule, const RunOptions& options, const RunRec
   if (!out.operations.empty()) out.complete(completed.emplace(record));
   const why::Case known{schedule, completed ? *completed : record, survey.get()};
   for (const Explanation::Failure& each : summary_of(record).failures)
-    focusing::add_failure(out, known, each);
+    focusing::add_failure(out, known, each, model.preload.keys);
   focusing::add_faults(out, record);
   if (record.events <= focusing::kWholeRunEvents) out.periods.clear();
   return out;

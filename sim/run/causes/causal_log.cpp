@@ -252,11 +252,10 @@ void CausalLog::note_firsts(const FactSource& source, const Fact& fact, Instant 
       hint != nullptr && !hint->is_delivered() && !firsts_.dropped_hint)
     firsts_.dropped_hint = {when.at, when.event, source.node, to_name(source.node), fact};
   const auto* const returned = std::get_if<fact::OperationReturned>(&fact);
-  if (returned == nullptr || firsts_.missing_read) return;
+  if (returned == nullptr) return;
   const Operation& read = returned->operation;
-  if (read.kind != OperationKind::read || world_.missed_by(read) == nullptr) return;
-  if (!firsts_.stale_read) firsts_.stale_read = read;
-  if (read.result == ResultKind::not_found) firsts_.missing_read = read;
+  auto& first = read.result == ResultKind::not_found ? firsts_.missing_read : firsts_.stale_read;
+  if (!first && read.kind == OperationKind::read && world_.missed_by(read) != nullptr) first = read;
 }
 
 void CausalLog::note_client(const Noted& noted) {

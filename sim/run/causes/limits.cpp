@@ -163,7 +163,11 @@ Links exhausted_rate(const Case& run, NodeId node, Period time, NodeId holder) {
   }
   const auto setting = limits::tightest(rates, sent, time.until - time.from);
   if (!setting || sources.empty()) return {};
-  return tree({.kind = Kind::rate_limit, .hosts = {host}, .settings = {*setting}});
+  // Every large copy without a throttle fills some port, so that alone decides nothing.
+  const bool is_throttle = setting->path.ends_with(".throttle");
+  return tree({.kind = is_throttle ? Kind::rate_limit : Kind::slow_transfer,
+               .hosts = {host},
+               .settings = {*setting}});
 }
 
 std::vector<RepairSpell> repair_spells(const CausalLog& log, NodeId node, MonotonicTime now) {

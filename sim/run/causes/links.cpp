@@ -64,7 +64,15 @@ CitedSetting replication_setting(const CausalLog& log, const std::string& name,
 }
 
 CitedSetting limit_setting(std::string path, const ParamValue& value) {
-  CitedSetting out{std::move(path), rejoin::to_text(value)};
+  const auto text_of = [](const ParamValue& each) {
+    const std::string text = rejoin::to_text(each);
+    // A size such as 2500KiB is also a whole number of kB, but its author would not recognize that.
+    const auto* const size = std::get_if<Size>(&each);
+    return size != nullptr && size->bytes % 102'400 == 0 && text.ends_with("kB")
+               ? std::to_string(size->bytes / 1024) + "KiB"
+               : text;
+  };
+  CitedSetting out{std::move(path), text_of(value)};
   for (const std::uint32_t factor : {10U, 1000U}) {
     ParamValue larger = value;
     if (auto* const size = std::get_if<Size>(&larger); size && size->bytes < UINT64_MAX / factor)
@@ -74,7 +82,7 @@ CitedSetting limit_setting(std::string path, const ParamValue& value) {
     if (auto* const count = std::get_if<std::int64_t>(&larger);
         count && *count < INT32_MAX / factor)
       *count = std::max<std::int64_t>(*count, 1) * factor;
-    if (larger != value) out.alternatives.push_back(rejoin::to_text(larger));
+    if (larger != value) out.alternatives.push_back(text_of(larger));
   }
   return out;
 }

@@ -266,6 +266,9 @@ Links Replica::destroyed(const Noted& end) const {
 Replica::Loss Replica::never_stored() const {
   const std::vector<Span>& outages = log_.node(node_).down;
   const MonotonicTime done = std::min(now_.at, write_.returned.value_or(write_.invoked));
+  // The log has followed a preloaded key only if it has its owners.
+  if (write_.id.client.is_none() && log_.write(write_.id).owners.empty())
+    return {tree({.kind = how::Unknown::no_evidence})};
   if (write_.id.client.is_none()) return {tree(link(Kind::not_preloaded)), done};
   std::optional<Span> down = during_write(outages);
   if (is_opaque_ && down) return {tree(during(Kind::down_without_write, *down)), done};

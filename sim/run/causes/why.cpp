@@ -113,15 +113,21 @@ Links failover_without(const CausalLog& log, const Operation& write, Instant now
                                    : lossy_failover(log, write, now);
 }
 
-void append_end(Links& links, const CausalLog& log, const Operation& write, Instant now) {
-  const Links end = last_copies(log, write, now, links);
+Links with_end(Links links, const CausalLog& log, const Operation& write, Instant now) {
+  Links end = last_copies(log, write, now, links);
   // Each owner's own hint is then part of that.
   if (has_kind(end, Kind::only_hints))
     std::erase_if(links, [](const CauseLink& each) {
       return std::holds_alternative<how::Hint>(each.kind) ||
              each.is(Kind::hint_over_cap, Kind::hint_over_window, Kind::hint_expired);
     });
+  // If its last holders are away, that decides the matter, whatever kept it from the others.
+  if (!end.empty() && end.back().is(Kind::only_holders, Kind::held_outside)) {
+    links.insert(links.begin(), end.back());
+    end.pop_back();
+  }
   append(links, end);
+  return links;
 }
 
 Links of_read(const CausalLog& log, const Operation& read, const Operation& missed) {
@@ -146,8 +152,15 @@ Links of_read(const CausalLog& log, const Operation& read, const Operation& miss
                    .settings = weak_levels(log, read, missed)});
   }
   for (const NodeId node : nodes) append(out, of_copy(log, read, missed, node));
-  append_end(out, log, missed, now);
-  return without_repeated_sources(out);
+  return with_end(without_repeated_sources(out), log, missed, now);
+}
+
+// Whether a repair or a hint would have made another copy, had it not been for a limit.
+bool was_too_late(const Links& lack) {
+  return std::ranges::any_of(lack, [](const CauseLink& each) {
+    return each.is(how::Repair::running, Kind::repair_not_begun, Kind::hint_over_cap,
+                   Kind::hint_over_window, Kind::hint_expired);
+  });
 }
 
 Links of_owners(const CausalLog& log, const Operation& write, const Violation& violation) {
@@ -176,7 +189,11 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
     // Holding nothing is as good as holding a delete.
     const bool is_behind =
         !replica.has() && (write.kind != OperationKind::remove || replica.has_record());
-    if (matters && is_behind) lacks.push_back(replica.lack(/*with_repairs=*/is_held));
+    if (!matters || !is_behind) continue;
+    Links lack = replica.lack(/*with_repairs=*/true);
+    if (!is_held && (violation.is_final || !was_too_late(lack)))
+      lack = replica.lack(/*with_repairs=*/false);
+    lacks.push_back(std::move(lack));
   }
   if (lacks.empty()) return {};
   // If a replica has rejected the write, it does not matter that another had yet to get it.
@@ -192,8 +209,7 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
   if (out.empty()) out = stranding_move(log, write, now);
   const bool has_end = !out.empty() || lacks.size() > kNodesMax;
   append(out, without_repeated_sources(listed));
-  if (!has_end) append_end(out, log, write, now);
-  return out;
+  return has_end ? out : with_end(out, log, write, now);
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "model/records/hint_ends.hpp"
+#include "model/text/hint_ends.hpp"
 
 namespace rejoin::sim::why {
 

@@ -37,11 +37,23 @@ class WrongData {
     if (history != nullptr && !history->writes.empty() &&
         history->writes.front().id.client.is_none())
       writes.push_back(&history->writes.front());
+    Links out = of_first_lack(writes, *about_.violation);
+    if (!out.empty() || about_.name != "replicas-converge") return out;
+    // The code names only one of the ways in which a node differs, and it may also lack a sibling.
+    Violation siblings = *about_.violation;
+    siblings.code = "diverged";
+    return of_first_lack(writes, siblings);
+  }
+
+ private:
+  [[nodiscard]] Links of_first_lack(const std::vector<const Operation*>& writes,
+                                    const Violation& seen) const {
+    const World& world = run_.log->world();
     for (const Operation* write : writes) {
-      Links out = of_write(*write, *about_.violation);
+      Links out = of_write(*write, seen);
       if (out.empty()) continue;
       const std::vector<Address> node{host_of(about_.violation->node)};
-      if (about_.has_code("diverged") && std::ranges::count(out, node, &CauseLink::hosts) == 0)
+      if (seen.code == "diverged" && std::ranges::count(out, node, &CauseLink::hosts) == 0)
         out = tree({.kind = Kind::extra_write, .hosts = node}, out);
       if (run_.provenance != nullptr && about_.violation->is_final)
         append(out, of_election(run_, world.partition_of_key(write->key), {symptom_, symptom_}));
@@ -50,7 +62,6 @@ class WrongData {
     return {};
   }
 
- private:
   [[nodiscard]] Links of_write(const Operation& write, Violation seen) const {
     const CausalLog& log = *run_.log;
     Links out = why_nodes_lack(log, write, seen);

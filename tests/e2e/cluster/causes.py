@@ -390,7 +390,7 @@ timeline: [{ at: 2s, write: a }, { label: down, at: 5s, crash: primary(a), for: 
                    without="did not own")
 
     def test_a_first_copy_that_is_still_running(self):
-        self.check("first-copy", "to node-2 that began at 5.000s was still running", "`fetch.throttle`", "step wipe")
+        self.check("first-copy", "`fetch.throttle`", "to node-2 that began at 5.000s was still running", "step wipe")
         self.check("new-owner", "given partition-0 to node-3", "had not ended", "joined", "step grow", without="wiped")
 
     def test_a_latency_limit_is_explained_by_an_operation_above_it(self):
