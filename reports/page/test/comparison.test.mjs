@@ -423,7 +423,7 @@ test('it fits a phone, in light and dark', async (t) => {
     assert.equal(await page.getAttribute('html', 'data-theme'), colorScheme);
     assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 390);
     assert.deepEqual(seen.errors, []);
-    assert.equal(seen.requests.filter((r) => !r.startsWith('data:')).length, 1);
+    assert.deepEqual(seen.requests, []);
     await close();
   }
 });

@@ -80,12 +80,14 @@ export async function launch(colour_scheme = 'light') {
   return chromium.launch({ executablePath, args });
 }
 
-/** A tab that records every request and every complaint. */
+/** A tab that records every complaint, and every request for anything but the page. */
 export async function open(browser, url, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
   const page = await context.newPage();
   const seen = { requests: [], errors: [] };
-  page.on('request', (request) => seen.requests.push(request.url()));
+  // Only Chromium reports the page's own file as a request.
+  const is_own = (asked) => asked.startsWith('data:') || asked.split('#')[0] === url.split('#')[0];
+  page.on('request', (request) => is_own(request.url()) || seen.requests.push(request.url()));
   page.on('console', (message) => {
     if (['error', 'warning'].includes(message.type())) seen.errors.push(message.text());
   });
@@ -112,10 +114,17 @@ export const overlaps = (page) =>
       ),
       ...[...document.querySelectorAll('svg')].map((svg) => [...svg.querySelectorAll('text')]),
     ];
+    // In Firefox, the rectangle of a text includes its halo.
+    const box_of = (element) => {
+      if (!element.getBBox) return element.getBoundingClientRect();
+      const { x, y, width, height } = element.getBBox();
+      const corner = new DOMPoint(x, y).matrixTransform(element.getScreenCTM());
+      return new DOMRect(corner.x, corner.y, width, height);
+    };
     return groups.flatMap((group) => {
       const all = group
         .filter((each) => each.checkVisibility({ visibilityProperty: true }))
-        .map((each) => [each.textContent, each.getBoundingClientRect()]);
+        .map((each) => [each.textContent, box_of(each)]);
       // Neighbours may share a border, and two lines of text their spacing.
       const meet = (a, b) =>
         Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1.5 &&

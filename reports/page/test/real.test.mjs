@@ -49,7 +49,7 @@ test(
       await settle(page);
     }
     assert.deepEqual(seen.errors, []);
-    assert.equal(seen.requests.filter((r) => !r.startsWith('data:')).length, 1);
+    assert.deepEqual(seen.requests, []);
     assert.deepEqual(await page.locator('.steps tbody th button').allTextContents(), [
       'T0',
       'T1',

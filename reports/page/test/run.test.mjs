@@ -24,11 +24,7 @@ test('a page opens from a file, asks for nothing and complains of nothing', asyn
     assert.equal(await view(page), id);
   }
   assert.deepEqual(seen.errors, []);
-  assert.deepEqual(
-    seen.requests.filter((r) => !r.startsWith('file:') && !r.startsWith('data:')),
-    [],
-  );
-  assert.equal(seen.requests.filter((r) => r.startsWith('file:')).length, 1);
+  assert.deepEqual(seen.requests, []);
   await close();
 });
 
@@ -56,7 +52,7 @@ test('a click on the stale read leads to the write that it missed', async () => 
   assert.equal(await param(page, 'cursor'), '58869285838');
   assert.equal(await page.locator('.missed').getAttribute('data-missed'), 'client-1/125');
   assert.match(await page.locator('.finding').textContent(), /never reached it/);
-  await page.goBack();
+  await page.evaluate(() => history.back());
   // The hashchange event can arrive several frames later on a busy machine.
   await page.locator('nav [aria-current][data-view=strip]').waitFor();
   await close();

@@ -10,6 +10,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/explore/explain/explain.hpp"
+#include "sim/explore/file_warnings.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
@@ -71,6 +72,7 @@ std::string page_of(const Replay& replay) {
   if (record.verdict == Verdict::pass) return {};
   sim::explain(schedule, options, unexplained, record);
   record.file = job.file;
+  sim::add_file_warnings(job.scenario, record);
   record.saved_for = replay.invariant;
   if (record.saved_for.empty()) record.saved_for = sim::found_of(job.scenario).broke;
   sim::add_causes(schedule, {.dispatch = guarded_dispatch()}, record);

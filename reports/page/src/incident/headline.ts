@@ -1,5 +1,5 @@
-// The symptom, the cause and the warnings, below the verdict. Each link of the cause leads to its pin in the
-// timeline.
+// The symptom, the cause and the warnings, below the verdict. Each link of the cause leads to its
+// pin in the timeline.
 
 import type { RunData } from '../data';
 import type { Store } from '../state';
