@@ -75,8 +75,13 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
           'span',
           { class: data.question ? 'unbroken' : null },
           inline_glyph(data.strategies.indexOf(strategy), scope.standing(strategy, cell)),
-          breakable(strategy.name),
-          scope.is_disqualified(strategy, cell) && h('span', { class: 'sub' }, ' (disqualified)'),
+          h(
+            'span',
+            {},
+            breakable(strategy.name),
+            scope.is_disqualified(strategy, cell) &&
+              h('small', { class: 'standing' }, ' (disqualified)'),
+          ),
           // Without a question, conditions are whole paths, which are too wide for a column.
           data.cells.length > 1 && !data.question
             ? h('div', { class: 'sub' }, breakable(data.cells[cell]))
