@@ -185,7 +185,10 @@ class Analysis {
     if (message.sender == nullptr) {
       add("no-writer-of-value", "but it was never sent to that key");
     } else if (message.sender->outcome == Outcome::failed) {
-      add("G1a", "but its send failed " + history_.end_text(*message.sender));
+      add("G1a", objects::completes_before(op, *message.sender)
+                     ? "before its send began " + history_.call_text(*message.sender) +
+                           "; that send then failed"
+                     : "but its send failed " + history_.end_text(*message.sender));
     }
   }
 

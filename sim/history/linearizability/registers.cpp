@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/listing.hpp"
+#include "model/text/strings.hpp"
 #include "model/text/value_excerpt.hpp"
 #include "sim/history/json.hpp"
 #include "sim/history/linearizability/appends.hpp"
@@ -144,7 +145,11 @@ class Explanation {
     out.fields["client"] = history_.process_text(breaker_);
     if (!value.is_nil()) out.fields["value"] = to_plain(value);
     add_witness(out);
-    if (finds && !has_origin()) add_origin(value, is_nothing, out);
+    if (finds && !has_origin()) {
+      add_origin(value, is_nothing, out);
+    } else if (finds && !is_nothing && is_before_all_changes()) {
+      add_note(out, initial_value_hint(history_, value));
+    }
     if (!witness_.minimal) add_note(out, std::string(kNotMinimalText));
     return out;
   }
@@ -167,13 +172,17 @@ class Explanation {
     return history_.place == History::Place::line ? "line" : "event";
   }
 
-  // A failed change that would explain the value.
-  [[nodiscard]] const Op* failed_origin(const Datum& value) const {
+  // A failed change that had begun, and would explain the value that the reader found.
+  [[nodiscard]] const Op* failed_origin(const Op& reader) const {
+    const Datum value = sought_by(reader);
     const Datum normal = rules_.normal(value);
-    for (const Op* const op : register_.failed) {
+    objects::Operations begun = register_.failed;
+    std::erase_if(begun,
+                  [&reader](const Op* op) { return objects::completes_before(reader, *op); });
+    for (const Op* const op : begun) {
       if (rules_.normal(value_of(*op)) == normal) return op;
     }
-    for (const Op* const op : register_.failed) {
+    for (const Op* const op : begun) {
       const Datum part = value_of(*op);
       if (!rules_.has_texts || part.as_text().empty()) continue;
       // Not if the same text was also submitted by an operation that did not fail.
@@ -192,13 +201,18 @@ class Explanation {
     const Op& op = *register_.operations[i];
     const Datum sought = sought_by(op);
     std::string unwritten = "no other operation wrote " + value_text(sought);
-    if (const Op* const failed = failed_origin(sought)) {
+    if (const Op* const failed = failed_origin(op)) {
       const Datum part = value_of(*failed);
       unwritten = kind_of(*failed) == CallKind::append ? "the append of " + value_text(part)
                   : rules_.normal(part) == rules_.normal(sought)
                       ? "that write"
                       : "the write of " + value_text(part);
       unwritten += " was rejected";
+    } else if (std::ranges::any_of(register_.failed, [&](const Op* later) {
+                 return rules_.normal(value_of(*later)) == rules_.normal(sought);
+               })) {
+      unwritten = sought.is_nil() ? "no delete had begun"
+                                  : "no write of " + value_text(sought) + " had begun";
     } else if (rules_.normal(sought) == rules_.normal({})) {
       unwritten = "no operation deleted the key";
     } else if (rules_.has_texts) {
@@ -290,19 +304,28 @@ class Explanation {
            });
   }
 
+  // Whether the breaker found a value that only later operations wrote, and may have come first.
+  [[nodiscard]] bool is_before_all_changes() const {
+    const Datum found = rules_.normal(sought_by(breaker_));
+    return found != rules_.initial && std::ranges::none_of(register_.operations, [&](const Op* op) {
+             if (op == &breaker_ || objects::completes_before(breaker_, *op)) return false;
+             const bool is_write =
+                 kind_of(*op) != CallKind::read && kind_of(*op) != CallKind::mismatch;
+             return is_write &&
+                    (objects::precedes(*op, breaker_) || rules_.normal(value_of(*op)) == found);
+           });
+  }
+
   void add_origin(const Datum& value, bool is_nothing, Violation& out) const {
     // A collection may be the siblings of a replicated value.
     const bool is_several = kind_of(breaker_) == CallKind::read && value.is_collection();
-    if (const Op* const failed = failed_origin(value)) {
+    if (const Op* const failed = failed_origin(breaker_)) {
       out.code = "refused-write-read";
       add_evidence(out, *failed, failed->end);
     } else if (!is_nothing && !is_several) {
       out.code = "unwritten-value";
       if (rules_.has_texts && !register_.extensions.empty()) return;
-      add_note(out, "no client wrote " + value_text(value) +
-                        "; if it is the initial value of every key, " +
-                        (rules_.is_run() ? "set `initial` to " : "pass --initial ") +
-                        to_plain(value));
+      add_note(out, initial_value_hint(history_, value));
     }
   }
 
@@ -369,6 +392,17 @@ Datum initial_value(const History& history, const Params& params) {
     if (is_run || parsed->is_collection() || parsed->is_map()) value = *parsed;
   }
   return objects::comparable(history, value);
+}
+
+std::string initial_value_hint(const History& history, const Datum& value) {
+  const std::string text = to_plain(value);
+  const std::string start =
+      "if " + value_excerpt(text, "`") + " is the initial value of every key, ";
+  if (history.place == History::Place::request) return start + "set `initial` to that value";
+  const auto is_plain = [](char c) { return is_alnum(c) || c == '-' || c == '_' || c == '.'; };
+  constexpr std::size_t kShownMax = 40;
+  const bool is_word = text.size() <= kShownMax && std::ranges::all_of(text, is_plain);
+  return start + "pass --set initial=" + (is_word ? text : "VALUE");
 }
 
 Report check_values(const History& history, const Params& params) {

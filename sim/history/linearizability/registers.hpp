@@ -38,6 +38,9 @@ using Describe =
 // All values are texts, which `append` extends. A key without a value holds the empty text.
 [[nodiscard]] Report check_texts(const History& history, const Params& params);
 
+// Returns the note for a read of a value that no operation had begun to write.
+[[nodiscard]] std::string initial_value_hint(const History& history, const Datum& value);
+
 // Half of the operations are reads. A few keys are in use at a time, and each is replaced after a
 // limited number of operations, as in jepsen.tests.linearizable-register: the cost of the search
 // grows quickly with the history of one key.

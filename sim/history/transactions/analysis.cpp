@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/history/objects.hpp"
+
 namespace rejoin::sim::history::transactions {
 
 Analysis::Analysis(const History& checked, Models wanted)
@@ -39,6 +41,10 @@ void Analysis::check_source(std::uint32_t read, const Datum& value, std::uint32_
   const Write& source = view.writes[write];
   if (source.outcome == Outcome::failed) {
     report(Anomaly::g1a, read, source.access, [&](Finding&) {
+      if (objects::completes_before(op_of(read), op_of(source.access))) {
+        return read_text(read) + " before any write of " + to_brief(value) + " had begun; " +
+               name_of(source.access) + " " + verb_of(source.access) + " it only later, and failed";
+      }
       return read_text(read) + ", but " + name_of(source.access) + ", which " +
              verb_of(source.access) + " " + to_brief(value) + ", failed";
     });

@@ -174,6 +174,20 @@ class GroupCheck {
     out.insert(out.end(), {source, latest});
   }
 
+  // Whether no transaction, not even a failed one, had begun to write the value that was read.
+  [[nodiscard]] bool is_unwritten(const Op& reader, const MicroOp& read) const {
+    const Datum value = objects::comparable(history_, read.output);
+    const auto writes_it = [&](const MicroOp& each) {
+      return each.function == "write" && each.key == read.key &&
+             objects::comparable(history_, each.input) == value;
+    };
+    return !value.is_nil() && value != initial_ &&
+           std::ranges::none_of(history_.operations, [&](const Op& op) {
+             return !objects::completes_before(reader, op) &&
+                    std::ranges::any_of(op.micro_ops, writes_it);
+           });
+  }
+
   void explain() {
     constexpr std::size_t kReadersShownMax = 10;
     const std::vector<std::size_t> readers = conflicting_readers(group_, limits_);
@@ -185,7 +199,7 @@ class GroupCheck {
       for (const MultiCall::Cell& read : group_.calls[i].finds)
         add_writers(*ops_[i], read, evidence);
     }
-    findings_.add(
+    Violation* const violation = findings_.add(
         last, "unexplained-read", to_plain(last.micro_ops.front().key),
         "Not linearizable: no order of the transactions explains the reads of " +
             history_.name_of(last) + " (" + to_text(last) + ")" +
@@ -193,6 +207,10 @@ class GroupCheck {
                                  : " together with those of " +
                                        count_text(readers.size() - 1, "earlier transaction")),
         std::move(evidence));
+    for (const MicroOp& read : last.micro_ops) {
+      if (violation == nullptr || read.function == "write" || !is_unwritten(last, read)) continue;
+      return add_note(*violation, registers::initial_value_hint(history_, read.output));
+    }
   }
 
   const History& history_;

@@ -104,7 +104,8 @@ class Inspection {
           unknown_drain_ = op;
         }
       } else if (op->outcome == Outcome::failed) {
-        elements_[micro_op.input].failed = op;
+        const Op*& failed = elements_[micro_op.input].failed;
+        if (failed == nullptr) failed = op;
       } else {
         elements_[micro_op.input].enqueues.push_back(op);
         enqueues_.push_back(op);
@@ -149,11 +150,13 @@ class Inspection {
                       says + "before it was enqueued " + history_.call_text(*enqueues[0]),
                       {enqueues[0]});
       } else {
-        findings_.add(op, "unexpected", key_,
-                      says + (element.failed == nullptr
-                                  ? "but it was never enqueued"
-                                  : "but its enqueue failed " + history_.end_text(*element.failed)),
-                      {element.failed});
+        findings_.add(
+            op, "unexpected", key_,
+            says + (element.failed == nullptr ? "but it was never enqueued"
+                    : completes_before(op, *element.failed)
+                        ? "before its enqueue began " + history_.call_text(*element.failed)
+                        : "but its enqueue failed " + history_.end_text(*element.failed)),
+            {element.failed});
       }
       return;
     }

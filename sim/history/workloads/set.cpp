@@ -146,7 +146,7 @@ class SetChecker final : public convergence::Checker {
     if (op.micro_ops.front().function == "discard") {
       if (op.outcome != Outcome::failed) element.discarded = std::min(element.discarded, op.call);
     } else if (op.outcome == Outcome::failed) {
-      element.failed_add = &op;
+      if (element.failed_add == nullptr) element.failed_add = &op;
     } else {
       if (element.first_add == nullptr) element.first_add = &op;
       if (op.outcome != Outcome::ok) return;
@@ -249,9 +249,12 @@ class SetChecker final : public convergence::Checker {
     for (const std::size_t index : read.elements) {
       const Element& element = elements_[index];
       if (may_show(*read.op, element)) continue;
-      const Op* const add = element.first_add != nullptr ? element.first_add : element.failed_add;
+      const bool was_rejected = element.failed_add != nullptr &&
+                                !objects::completes_before(*read.op, *element.failed_add);
+      const Op* const add =
+          was_rejected || element.first_add == nullptr ? element.failed_add : element.first_add;
       const std::string why = add == nullptr ? "it was never added"
-                              : add == element.failed_add
+                              : was_rejected
                                   ? "its addition was rejected " + history_.end_text(*add)
                                   : "its addition began only " + history_.call_text(*add);
       Violation& out = report_element(object, read, element, "element-never-added",

@@ -339,6 +339,33 @@ TEST_CASE("an invariant that needs more than a history is refused with those tha
   CHECK(test::rejoin({"check", file}).status == 1);  // nothing was read
 }
 
+TEST_CASE("a read is not blamed on a failed operation that began after it") {
+  const test::Scratch scratch;
+  const auto report = [&](const std::string& model, const std::string& history) {
+    return judged(scratch, history, {"--model", model})["violations"].at(0).dump();
+  };
+  const auto failed = [](const std::string& f, const std::string& value) {
+    return event(2, "invoke", f, value) + event(2, "fail", f, value);
+  };
+  const auto seen = [](const std::string& f, const std::string& input, const std::string& output) {
+    return event(1, "invoke", f, input) + event(1, "ok", f, output);
+  };
+  const std::string read = seen("read", "nil", "5");
+  CHECK(has(report("register", failed("write", "5") + read), "that write was rejected"));
+  for (const std::string& later : {failed("write", "5"), seen("write", "5", "5")}) {
+    CHECK(has(report("register", read + later), "--set initial=5"));
+    CHECK_FALSE(has(report("register", read + later), "rejected"));
+    CHECK(verdict(read + later, {"--set", "initial=5"}) == "pass");
+  }
+  CHECK(has(report("set", seen("read", "nil", "[5]") + failed("add", "5")), "began only"));
+  CHECK(has(report("queue", seen("dequeue", "nil", "5") + failed("enqueue", "5")),
+            "before its enqueue began"));
+  const std::string transactions =
+      seen("txn", "[[:r 1 nil]]", "[[:r 1 5]]") + failed("txn", "[[:w 1 5]]");
+  CHECK(has(report("rw-register", transactions), "before any write of 5 had begun"));
+  CHECK(has(report("multi-register", transactions), "--set initial=5"));
+}
+
 TEST_CASE("the first line names the model, and the first screen explains the shortest cycle") {
   const test::Scratch scratch;
   const std::string file = scratch.write("h", kWriteSkew);
