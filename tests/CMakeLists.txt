@@ -133,6 +133,8 @@ rejoin_test("oracles/search: mutants, and searches for planted bugs" TIER extend
   COMMAND python3 -B ${here}/oracles/search/self_test.py $<TARGET_FILE:rejoin-hunt>)
 rejoin_test("oracles/causes: the causes of generated failures are true" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin})
+rejoin_test("oracles/causes: the cures of generated failures remove the harm" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/oracles/causes/cures.py ${rejoin})
 rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 1000)
 rejoin_test("oracles/causes: more preloaded keys do not change a cause" TIER extended TARGETS rejoin

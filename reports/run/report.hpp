@@ -14,9 +14,9 @@ namespace rejoin::reports {
 struct SuggestedCure {
   enum class Kind : std::uint8_t { other_repair, no_repair, wait_for_pass, settings };
   Kind kind{};
-  std::string sync{};   // Unless this is empty, it replaces --sync.
-  std::string flags{};  // These end the command, each with a space before it.
-  bool is_untried = false;
+  std::string sync{};       // Unless this is empty, it replaces --sync.
+  std::string flags{};      // These end the command, each with a space before it.
+  bool is_untried = false;  // Only a wait for the pass, which changes no setting of the system.
 };
 
 struct TextOptions {

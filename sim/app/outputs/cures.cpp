@@ -5,14 +5,17 @@
 #include <utility>
 
 #include "model/listing.hpp"
+#include "model/text/cause_text.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "reports/measured/measured.hpp"
 #include "reports/run/failures.hpp"
+#include "reports/values.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/builtin/settings/promises.hpp"
-#include "sim/explore/explain/explain.hpp"
+#include "sim/invariants/invariant.hpp"
+#include "sim/run/run.hpp"
 #include "sim/run/verdict/verdict.hpp"
 #include "sim/scenario/parse/builtin.hpp"
 
@@ -23,10 +26,17 @@ namespace {
 using Kind = reports::SuggestedCure::Kind;
 
 constexpr std::size_t kRerunsMax = 12;
-constexpr std::size_t kSingleSettingsMax = 6;
+constexpr std::size_t kSingleSettingsMax = 8;
 constexpr std::size_t kMechanismsMax = 2;
-constexpr std::uint64_t kEventsPerRerunMax = 1'000'000;
-constexpr std::uint64_t kEventsMax = 2'000'000;  // No further rerun starts after this many.
+// Work is counted in events. A preloaded key costs about as much as two.
+constexpr std::uint64_t kWorkPerRerunMax = 2'000'000;
+constexpr std::uint64_t kWorkMax = 3'000'000;            // No further rerun starts after this much.
+constexpr std::uint64_t kEventsPerRerunMin = 1'000'000;  // or twice those of the original run
+
+std::uint64_t work_of(const Schedule& schedule, const RunRecord& record) {
+  return record.events +
+         2 * schedule.preload.keys.count / std::max<std::uint32_t>(schedule.preload.scale, 1);
+}
 
 struct Change {
   Kind kind = Kind::settings;
@@ -102,10 +112,6 @@ std::vector<Change> candidates(const Schedule& schedule, const RunRecord& record
                {Change{.settings = {firsts.settings[0], firsts.settings[1]}}, firsts, lasts});
   out.insert(out.end(), repairs.begin(), repairs.end());
   if (!repairs.empty()) out.push_back({Kind::other_repair, repairs.front().sync, firsts.settings});
-  // Repair traffic can itself be the trouble, but that is too unlikely to suggest without a rerun.
-  if (record.verdict == Verdict::fail && !schedule.node.sync.mechanisms.empty() &&
-      record.replicate.empty() && sim::is_cheap_to_replay(schedule, record))
-    out.push_back({Kind::no_repair, "none"});
   return out;
 }
 
@@ -119,10 +125,10 @@ struct Rerun {
 std::optional<Rerun> prepare(Selection selection, const Change& change, const RunRecord& record) {
   reports::SuggestedCure cure{change.kind, change.sync};
   if (!change.sync.empty()) selection.sync = change.sync;
-  // Expectations describe the old behaviour. But if one was missed, the cure has to meet it.
-  const bool outdates_expectations = !change.sync.empty() || record.verdict == Verdict::pass;
-  if (outdates_expectations && record.unmet().empty() &&
-      std::exchange(selection.expectations, false))
+  // A file that expects a violation describes the old behaviour. Other expectations have to be met.
+  const bool expects_harm = std::ranges::any_of(record.violations, &Violation::expected);
+  if (expects_harm && (!change.sync.empty() || record.verdict == Verdict::pass) &&
+      record.unmet().empty() && std::exchange(selection.expectations, false))
     cure.flags = " --no-expect";
   cure.flags += join(change.settings, "", set_flag);
   selection.overrides.insert(selection.overrides.end(), change.settings.begin(),
@@ -132,9 +138,7 @@ std::optional<Rerun> prepare(Selection selection, const Change& change, const Ru
   return Rerun{std::move(cure), *std::move(scenario), selection.expectations};
 }
 
-RunRecord run_again(const Rerun& rerun, std::uint64_t seed) {
-  Schedule schedule = rerun.scenario.materialise(seed).value();
-  schedule.limits.events = std::min(schedule.limits.events, kEventsPerRerunMax);
+RunRecord run_again(const Rerun& rerun, const Schedule& schedule) {
   RunRecord record = sim::run(schedule, {.expectations = rerun.expectations,
                                          .dispatch = guarded_dispatch(),
                                          .measurements = &rerun.scenario.measurements().all,
@@ -144,33 +148,109 @@ RunRecord run_again(const Rerun& rerun, std::uint64_t seed) {
   return record;
 }
 
-std::ptrdiff_t unserved(const RunRecord& record) {
-  return std::ranges::count_if(record.history, [](const Operation& each) {
-    return each.result == ResultKind::none || each.result == ResultKind::unavailable;
-  });
+std::int64_t metric_of(const RunRecord& record, const std::string& name) {
+  return reports::metric_value(record, name).value_or(0);
 }
 
-// Weaker settings may pass only because they guarantee less.
-bool is_cured(const RunRecord& original, const RunRecord& rerun) {
-  return rerun.verdict == Verdict::pass &&
-         std::ranges::all_of(original.violations, [&rerun](const Violation& each) {
-           return rerun.judged.contains(each.invariant) &&
-                  std::ranges::count(rerun.excused, each.invariant, &Violation::invariant) == 0;
-         });
+// Whether a write was missed or lost, as opposed to an operation that was slow or failed.
+bool is_about_data(const RunRecord& record, const Violation& violation) {
+  const sim::InvariantSpec* const spec = sim::Invariants::find(violation.invariant);
+  const auto cause = record.cause_details.find(violation.invariant);
+  const auto is_write = [](const CauseLink& each) {
+    return std::holds_alternative<how::Write>(each.kind);
+  };
+  return (spec != nullptr && (spec->traits.finds_lost_writes || spec->traits.reads_replicas)) ||
+         violation.fields.contains("read") || violation.fields.contains("write") ||
+         (cause != record.cause_details.end() &&
+          std::ranges::any_of(cause->second.links, is_write));
+}
+
+// Every check that failed was made again, and under no weaker guarantee.
+bool checks_as_much(const RunRecord& original, const RunRecord& rerun, bool has_other_sync) {
+  const auto keeps_guarantee = [&](const std::string& name) {
+    return std::ranges::count(original.guarantees, name) == 0 ||
+           std::ranges::count(rerun.guarantees, name) != 0;
+  };
+  const auto is_checked = [&](const Violation& each) {
+    const auto checks = rerun.judged.find(each.invariant);
+    return checks != rerun.judged.end() && checks->second != 0 && keeps_guarantee(each.invariant) &&
+           std::ranges::count(rerun.excused, each.invariant, &Violation::invariant) == 0;
+  };
+  // Another mechanism makes other promises.
+  return std::ranges::all_of(original.violations, is_checked) &&
+         (has_other_sync || std::ranges::all_of(original.guarantees, keeps_guarantee));
+}
+
+// The measurements do not depend on any check. After a failure about data they must show no harm
+// at all, and otherwise no more than before.
+bool is_harm_gone(const RunRecord& original, const RunRecord& rerun) {
+  const bool must_be_clean = std::ranges::any_of(original.violations, [&](const Violation& each) {
+    return (!each.expected || original.verdict == Verdict::pass) && is_about_data(original, each);
+  });
+  for (const char* const name :
+       {"lost_writes", "unavailable_writes", "stale_reads", "missing_reads", "resurrections"}) {
+    if (metric_of(rerun, name) > (must_be_clean ? 0 : metric_of(original, name))) return false;
+  }
+  const auto behind = [](const RunRecord& record) {
+    return metric_of(record, "stale_keys") + metric_of(record, "missing_keys");
+  };
+  return behind(rerun) <= behind(original);
+}
+
+bool serves_as_much(const RunRecord& original, const RunRecord& rerun) {
+  const auto failed = [](const RunRecord& record) {
+    return metric_of(record, "failed_operations");
+  };
+  const auto served = [&](const RunRecord& record) {
+    return metric_of(record, "operations") - failed(record);
+  };
+  // The number of operations in a closed loop varies a little with any change.
+  return failed(rerun) <= failed(original) && 10 * served(rerun) >= 9 * served(original);
+}
+
+bool has_weaker_levels(const Schedule& original, const Schedule& rerun) {
+  const auto needs = [](const Schedule& schedule, Consistency level) {
+    return replicas_needed(level, schedule.node.partitioning.replication);
+  };
+  return rerun.node.partitioning.replication < original.node.partitioning.replication ||
+         needs(rerun, rerun.client.read) < needs(original, original.client.read) ||
+         needs(rerun, rerun.client.write) < needs(original, original.client.write);
+}
+
+// The faults of the file still take effect, and so do the drawn ones that a cause names.
+bool has_same_faults(const RunRecord& original, const RunRecord& rerun) {
+  std::set<std::string> named;
+  for (const auto& [failure, cause] : original.cause_details) {
+    for (std::string& step : named_steps(cause)) named.insert(std::move(step));
+  }
+  return std::ranges::all_of(original.faults, [&](const FaultRecord& fault) {
+    if (fault.did == 0 || (fault.may_miss && !named.contains(fault.label))) return true;
+    const auto again = std::ranges::find(rerun.faults, fault.label, &FaultRecord::label);
+    return again != rerun.faults.end() && again->did != 0;
+  });
 }
 
 }  // namespace
 }  // namespace cures
 
+bool is_cured(const RunRecord& original, const RunRecord& rerun, bool has_other_sync) {
+  return rerun.verdict == Verdict::pass && cures::checks_as_much(original, rerun, has_other_sync) &&
+         cures::is_harm_gone(original, rerun) && cures::serves_as_much(original, rerun) &&
+         cures::has_same_faults(original, rerun);
+}
+
 std::optional<reports::SuggestedCure> find_cure(const Selection& selection,
                                                 const Schedule& schedule, const RunRecord& record) {
   if (record.verdict == Verdict::pass && record.violations.empty()) return std::nullopt;
+  // The events of an external system say nothing about the cost of its run.
+  if (!record.system.empty() || cures::work_of(schedule, record) > cures::kWorkPerRerunMax)
+    return std::nullopt;
+  const std::uint64_t events_max = std::max(cures::kEventsPerRerunMin, 2 * record.events);
   std::optional<reports::SuggestedCure> unfinished;
-  std::optional<reports::SuggestedCure> fallback;
   std::set<std::string> tried;
-  std::uint64_t events = 0;
+  std::uint64_t work = 0;
   for (cures::Change& change : cures::candidates(schedule, record)) {
-    if (tried.size() == cures::kRerunsMax || events >= cures::kEventsMax) break;
+    if (tried.size() == cures::kRerunsMax || work >= cures::kWorkMax) break;
     auto rerun = cures::prepare(selection, change, record);
     if (!rerun && (!change.sync.empty() || selection.sync)) {
       // The mechanism may need versions that the file lacks.
@@ -178,22 +258,19 @@ std::optional<reports::SuggestedCure> find_cure(const Selection& selection,
       rerun = cures::prepare(selection, change, record);
     }
     if (!rerun || !tried.insert(rerun->cure.sync + rerun->cure.flags).second) continue;
-    rerun->cure.is_untried = !sim::is_cheap_to_replay(schedule, record);
-    if (rerun->cure.is_untried) return rerun->cure;
-    const RunRecord result = cures::run_again(*rerun, record.seed);
-    if (cures::is_cured(record, result)) {
-      if (cures::unserved(result) <= cures::unserved(record)) return rerun->cure;
-      // It gives up availability, so any other cure is better.
-      if (!fallback) fallback = rerun->cure;
-    }
-    events += result.events;
+    Schedule changed = rerun->scenario.materialise(record.seed).value();
+    if (cures::has_weaker_levels(schedule, changed)) continue;
+    changed.limits.events = std::min(changed.limits.events, events_max);
+    const RunRecord result = cures::run_again(*rerun, changed);
+    if (is_cured(record, result, !change.sync.empty())) return rerun->cure;
+    work += cures::work_of(changed, result);
     // The next pass may be days away, however short the original run was.
-    if (change.kind == cures::Kind::wait_for_pass && result.events >= cures::kEventsPerRerunMax) {
+    if (change.kind == cures::Kind::wait_for_pass && result.events >= events_max) {
       unfinished = rerun->cure;
       unfinished->is_untried = true;
     }
   }
-  return fallback ? fallback : unfinished;
+  return unfinished;
 }
 
 }  // namespace rejoin::app
