@@ -11,7 +11,11 @@
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
 #include "sim/invariants/codes.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/invariants/probes.hpp"
+#include "sim/invariants/workload_checker.hpp"
+#include "sim/run/verdict/load_needs.hpp"
+#include "sim/run/verdict/verdict.hpp"
 #include "sim/system/system.hpp"
 #include "sim/system/targets.hpp"
 
@@ -56,6 +60,18 @@ bool expects_failures(const Expectation& expect) {
                                  name == "unavailable_reads";
     return counts_failures && (bound.equals > 0 || bound.at_least > 0);
   });
+}
+
+// `write` stands for every change of a key. A model may do anything.
+bool step_may_send(const Step& step, OperationKind wanted) {
+  const auto fits = [wanted](OperationKind kind) {
+    return kind == wanted || kind == OperationKind::transaction ||
+           (wanted == OperationKind::write && changes_key(kind));
+  };
+  if (const auto* const workload = std::get_if<action::Workload>(&step.action))
+    return std::ranges::any_of(workload->mix, [&](const auto& each) { return fits(each.first); });
+  const auto* const operate = std::get_if<action::Operate>(&step.action);
+  return operate != nullptr && fits(operate->kind);
 }
 
 }  // namespace
@@ -146,7 +162,13 @@ void Activity::count_functions(const Operation& operation, Excuse excuse) {
 void Activity::count(const Operation& operation, Outcomes& outcomes, Excuse excuse) const {
   if (has_succeeded(operation)) return void(++outcomes.succeeded);
   if (outcomes.succeeded != 0) return;
-  ++outcomes.failed;
+  if (outcomes.failed++ == 0) {
+    outcomes.first = kernel_.now();
+    for (const auto& [id, node] : world_.nodes()) outcomes.down.push_back(id);
+  }
+  std::erase_if(outcomes.down, [this](NodeId id) { return world_.node(id).up; });
+  outcomes.last = std::max(outcomes.last, operation.invoked);
+  if (operation.result == ResultKind::unavailable) ++outcomes.refused;
   if (excuse > outcomes.weakest || (excuse == outcomes.weakest && !outcomes.reply.empty())) return;
   outcomes.weakest = excuse;
   outcomes.key = operation.key;
@@ -235,6 +257,79 @@ std::vector<UntriedLoad> Activity::untried() const {
       out.push_back({kind, outcomes.key});
   }
   return out;
+}
+
+// Returns nothing if a step with such operations has fired.
+std::string Activity::why_no_step(OperationKind kind) const {
+  const std::string verb =
+      kind == OperationKind::remove ? "deletes" : std::string(to_name(kind)) + "s";
+  std::vector<std::string> labels;
+  for (const Step& step : schedule_.timeline) {
+    if (!step_may_send(step, kind)) continue;
+    if (std::ranges::count(record_.unfired, step.label) == 0) return {};
+    labels.push_back(step.label);
+  }
+  if (labels.empty()) return "no step " + verb;
+  return "no step that " + verb + " ever fired: " + list_text(labels);
+}
+
+// Returns nothing unless there were such operations, and none succeeded.
+std::string Activity::why_all_failed(OperationKind kind, const Outcomes& outcomes) const {
+  if (outcomes.succeeded != 0 || outcomes.failed == 0) return {};
+  const bool is_one = outcomes.failed == 1;
+  const std::string noun(to_name(kind));
+  std::string out = is_one ? "the only " + noun : "all " + count_text(outcomes.failed, noun);
+  out += outcomes.refused == 0                 ? " timed out"
+         : outcomes.refused != outcomes.failed ? " were refused or timed out"
+         : is_one                              ? " was refused"
+                                               : " were refused";
+  std::vector<std::string> steps;
+  for (const FaultRecord& fault : record_.faults) {
+    if (fault.did != 0 && fault.at <= outcomes.first &&
+        fault.until > std::max(fault.at, outcomes.last))
+      steps.push_back(fault.label);
+  }
+  if (outcomes.down.size() == world_.nodes().size()) {
+    out += " while every node was down";
+  } else if (!outcomes.down.empty()) {
+    out += " while " + list_text(outcomes.down) + (outcomes.down.size() == 1 ? " was" : " were") +
+           " down";
+  } else if (!steps.empty()) {
+    out += (steps.size() == 1 ? " during the fault of step " : " during the faults of steps ") +
+           list_text(steps);
+  }
+  return out + (outcomes.reply.empty() ? "" : "; the reply: " + outcomes.reply);
+}
+
+void Activity::explain_unjudged() {
+  if (record_.unjudged.empty()) return;
+  const bool are_all_down =
+      std::ranges::none_of(world_.nodes(), [](const auto& each) { return each.second.up; });
+  const std::vector<WorkloadUse> models = workloads_of(schedule_);
+  for (const std::string& name : required_invariants(schedule_)) {
+    const auto why = record_.unjudged.find(name);
+    if (why == record_.unjudged.end()) continue;
+    const auto* const listed = std::ranges::find(kLoadNeeds, name, &LoadNeed::invariant);
+    const bool is_of_model = std::ranges::any_of(
+        models, [&name](const WorkloadUse& use) { return use.workload->invariant == name; });
+    const LoadNeed need =
+        listed != std::end(kLoadNeeds) ? *listed : LoadNeed{name, is_of_model, is_of_model};
+    std::vector<std::string> reasons;
+    const auto examine = [&](OperationKind kind, const Outcomes& outcomes) {
+      const std::string absent = outcomes.succeeded == 0 ? why_no_step(kind) : "";
+      reasons.push_back(absent.empty() ? why_all_failed(kind, outcomes) : absent);
+    };
+    if (need.deletes) reasons.push_back(why_no_step(OperationKind::remove));
+    if (need.writes && schedule_.preload.keys.count == 0) examine(OperationKind::write, writes_);
+    if (need.reads) examine(OperationKind::read, reads_);
+    std::erase(reasons, "");
+    const InvariantSpec* const spec = Invariants::find(name);
+    if (reasons.empty() && are_all_down && spec != nullptr &&
+        (spec->liveness || spec->traits.reads_replicas))
+      reasons.emplace_back("every node was down");
+    if (!reasons.empty())
+      why->second += (why->second.empty() ? "" : ": ") + join(reasons, ", and ");
+  }
 }
 
 void Activity::on_end(const RunRecord& /*record*/) {

@@ -45,6 +45,8 @@ class Activity final : public RunObserver {
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
   // Before the verdict: sets RunRecord::served, and raises the diagnoses.
   void finish();
+  // Adds to RunRecord::unjudged what became of the operations that those invariants needed.
+  void explain_unjudged();
   // Adds to RunRecord::served what only the nemesis had excused.
   void on_end(const RunRecord& record) override;
   // The run cannot tell whether the healthy system serves these.
@@ -59,6 +61,10 @@ class Activity final : public RunObserver {
     bool changes = false;
     Key key{};  // This and the server's reply are those of a failure with the weakest excuse.
     std::string reply{};
+    std::uint64_t refused = 0;   // The other failures are timeouts.
+    std::vector<NodeId> down{};  // These nodes were down at every failure.
+    MonotonicTime first{};       // when the first failure ended
+    MonotonicTime last{};        // when the last failure was invoked
   };
   struct Disturbances {
     std::uint64_t in_force = 0;
@@ -76,6 +82,8 @@ class Activity final : public RunObserver {
   bool note_served(const std::string& kind, const Outcomes& outcomes, Excuse up_to);
   void demand(const std::string& kind, const Outcomes& outcomes);
   void check_load();
+  [[nodiscard]] std::string why_no_step(OperationKind kind) const;
+  [[nodiscard]] std::string why_all_failed(OperationKind kind, const Outcomes& outcomes) const;
 
   const Schedule& schedule_;
   const System& system_;

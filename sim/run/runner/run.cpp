@@ -348,6 +348,7 @@ class Runner final : public KernelListener {
     if (observers_.sampler) observers_.sampler->finish(record_);
     if (reader_ != nullptr) reader_->add_warnings(record_, recovery_.has_read_replicas());
     adjust_check_scope(view_, record_);
+    observers_.activity.explain_unjudged();
     guarantees_.add_to(record_);
     observers_.anomalies.add_to(record_, writes);
     if (end == End::recovering || end == End::cut_short)

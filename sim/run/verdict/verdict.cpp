@@ -181,6 +181,11 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
       .expected = schedule.expect.violates};
   findings.unmet = record.unmet();
   Conclusion conclusion = decide(findings);
+  if (conclusion.reason.code == "nothing-checked" && schedule.check.empty()) {
+    conclusion.reason.says += ", because `check` lists none";
+    if (!record.scope.withdrawn.empty())
+      conclusion.reason.says += " and faults broke the conditions of the guarantees";
+  }
   record.decide(conclusion.verdict, std::move(conclusion.reason));
 }
 

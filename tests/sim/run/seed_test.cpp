@@ -93,9 +93,10 @@ TEST_CASE("a pass in which an invariant never judged is vacuous") {
   RunRecord record = run(schedule);
   CHECK(record.verdict == Verdict::vacuous);
   CHECK(record.reason.says ==
-        "inconclusive: no-stale-read had nothing to check (no read was answered), "
+        "inconclusive: no-stale-read had nothing to check (no read was answered: no step "
+        "reads), "
         "no-stale-read-after-repair had nothing to check (no node answered "
-        "reads of a partition that it had reported repaired)");
+        "reads of a partition that it had reported repaired: no step reads)");
   schedule.expect.vacuous = {"no-stale-read", "no-stale-read-after-repair"};
   record = run(schedule);
   CHECK(record.verdict == Verdict::pass);
