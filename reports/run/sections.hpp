@@ -20,7 +20,7 @@ namespace rejoin::reports {
 void put_timeline(Page& page, const RunRecord& record);
 using ShownCauses = std::vector<const FailureCause*>;
 // The steps around the failure that fit into `rows` lines. The table of a run that did not pass has
-// its halts, its symptom and the events that the causes name, even if they do not fit.
+// its halts, its symptom, and the events and nodes that the causes name, even if they do not fit.
 [[nodiscard]] std::string timeline_excerpt(const RunRecord& record, const TextOptions& options,
                                            const ShownCauses& causes, std::size_t rows);
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "model/text/cause_text.hpp"
+#include "reports/run/failures.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/terminal/spark.hpp"
 #include "reports/values.hpp"
@@ -17,7 +18,8 @@ namespace {
 
 // With more nodes the table summarizes them, and names those that are down or behind.
 constexpr std::size_t kNodeColumnsMax = 6;
-constexpr std::size_t kStepColumns = 3;  // the label, the time and the event
+constexpr std::size_t kNamedNodesMax = 5;  // More columns would leave no room for the events.
+constexpr std::size_t kStepColumns = 3;    // the label, the time and the event
 
 // Parentheses tell an incident from a step, whatever its label.
 std::vector<Transition> timeline_rows(const RunRecord& record) {
@@ -28,9 +30,10 @@ std::vector<Transition> timeline_rows(const RunRecord& record) {
   }
   std::ranges::stable_sort(rows, {}, &Transition::at);
   // A row shows the nodes when its step was complete. If other rows come before that, it follows
-  // them.
-  for (auto row = rows.begin(); row != rows.end() && row + 1 != rows.end(); ++row) {
-    if (row->completed <= (row + 1)->at) continue;
+  // them. The recovery phase shows the nodes at the end of the run.
+  for (auto row = rows.begin(); row != rows.end(); ++row) {
+    const bool is_overtaken = row + 1 != rows.end() && row->completed > (row + 1)->at;
+    if (!is_overtaken && (row->label != "recovery phase" || row->completed == row->at)) continue;
     row->what = "since " + to_seconds_text(row->at) + ": " + row->what;
     row->at = row->completed;
   }
@@ -88,23 +91,26 @@ std::vector<Cell> step_cells(const Transition& step, const std::set<std::string>
           {std::move(what), wrong ? Paint::bad : Paint::plain}};
 }
 
-Table small_table(const RunRecord& record) {
+// A brief table does not count the keys of a node that is down.
+Table small_table(const RunRecord& record, const std::vector<Transition>& steps, bool is_brief) {
   const std::set<std::string> wrong_steps = steps_with_stale_reads(record);
   Table table{{{"step"}, {"time", Align::right}, {"event"}}};
   // A node may come later: columns are of every node that any row knows.
   std::map<NodeId, std::size_t> column;
-  for (const Transition& step : timeline_rows(record)) {
+  for (const Transition& step : steps) {
     for (const NodeSnapshot& node : step.nodes) column.emplace(node.node, 0);
   }
   for (auto& [node, at] : column) {
     at = table.columns.size();
     table.columns.push_back({to_name(node)});
   }
-  for (const Transition& step : timeline_rows(record)) {
+  for (const Transition& step : steps) {
     std::vector<Cell> cells = step_cells(step, wrong_steps);
     cells.resize(table.columns.size(), Cell{"-", Paint::dim});
-    for (const NodeSnapshot& node : step.nodes)
-      cells[column.at(node.node)] = node_cell(node, record.shows_keys);
+    for (const NodeSnapshot& node : step.nodes) {
+      Cell& cell = cells[column.at(node.node)] = node_cell(node, record.shows_keys);
+      if (is_brief && record.shows_keys && node.state == NodeState::dead) cell.text = "dead";
+    }
     table.rows.push_back(std::move(cells));
   }
   return table;
@@ -168,7 +174,8 @@ Table large_table(const RunRecord& record) {
 }
 
 // Explains the words that the table uses, and no others.
-std::string legend(const RunRecord& record, const std::vector<Transition>& steps) {
+std::string legend(const RunRecord& record, const std::vector<Transition>& steps,
+                   bool has_node_columns) {
   bool leader = false, missing = false, stale = false, outside = false, dead = false;
   bool offline = false, syncing = false, primary = false;
   for (const Transition& step : steps) {
@@ -185,7 +192,7 @@ std::string legend(const RunRecord& record, const std::vector<Transition>& steps
   }
   std::string out = record.shows_keys ? "Numbers count the keys on a node after the step."
                                       : "The table shows each node after the step.";
-  if (leader && record.nodes <= kNodeColumnsMax)
+  if (leader && has_node_columns)
     out += record.replicate.empty() ? " *: leader." : " *: cluster leader.";
   if (primary) out += " P: leads the partition.";
   if (missing) out += " missing: acknowledged keys that the node lacks.";
@@ -228,7 +235,8 @@ bool is_large(const RunRecord& record) {
 }
 
 Table timeline_table(const RunRecord& record) {
-  return is_large(record) ? large_table(record) : small_table(record);
+  return is_large(record) ? large_table(record)
+                          : small_table(record, timeline_rows(record), /*is_brief=*/false);
 }
 
 // The last step that fired before the failure showed, or else the last step of all.
@@ -238,7 +246,8 @@ std::ptrdiff_t focus_of(const RunRecord& record, const ShownCauses& causes) {
   const auto read = first_wrong_read(record);
   if (read != record.reads.end()) at = read->operation.invoked;
   if (!groups.empty() && (read == record.reads.end() || !groups.begin()->first.first)) {
-    at = groups.begin()->second.front()->at;
+    const Violation* const first = ordered_failures(record).front().violation;
+    at = (first != nullptr ? first : groups.begin()->second.front())->at;
   }
   if (!causes.empty()) at = causes.front()->symptom.at;
   const auto is_earlier = [at](const Transition& step) { return step.at <= at; };
@@ -278,7 +287,13 @@ std::set<std::size_t> essential_rows(const RunRecord& record, const std::vector<
     has_read |= cause->symptom.request->kind == OperationKind::read;
   }
   // A checker notices a lost write by itself, but the user sees it in a read.
-  const auto read = first_wrong_read(record);
+  MonotonicTime since = causes.empty() ? MonotonicTime{} : causes.front()->symptom.at;
+  for (const FailureCause* cause : causes) {
+    for (const CauseLink& link : cause->links) since = std::min(since, link.at.value_or(since));
+  }
+  const auto read = std::ranges::find_if(record.reads, [since](const ReadRecord& each) {
+    return is_wrong(each) && !each.is_at_non_owner && each.operation.invoked >= since;
+  });
   if (!has_read && read != record.reads.end()) labels.insert(read->operation.label);
   std::set<std::size_t> out;
   std::set<std::string> halts;  // A node that is restarted may halt in the same way many times.
@@ -325,39 +340,35 @@ std::vector<std::size_t> steps_by_relevance(const RunRecord& record,
   return out;
 }
 
-// Returns the names of the nodes that the causes mention, or else of those that ever hold data.
-std::set<std::string> essential_nodes(const std::vector<Transition>& rows,
-                                      const ShownCauses& causes) {
-  std::map<NodeId, bool> has_data;
-  for (const Transition& row : rows) {
-    for (const NodeSnapshot& node : row.nodes)
-      has_data[node.node] |= node.keys != 0 || is_behind(node);
+// Returns the nodes that the causes name. If there are too many, those that are named first stay.
+std::set<NodeId> named_nodes(const RunRecord& record, const ShownCauses& causes) {
+  std::set<Address> known;
+  for (const Transition& row : record.transitions) {
+    for (const NodeSnapshot& node : row.nodes) known.emplace(node.node.value);
   }
-  std::set<std::string> named;
-  std::set<std::string> holders;
-  for (const auto& each : has_data) {
-    const auto names = [&each](const CauseLink& link) { return names_node(link, each.first); };
-    if (each.second) holders.insert(to_name(each.first));
-    for (const FailureCause* cause : causes) {
-      if (std::ranges::any_of(cause->links, names)) named.insert(to_name(each.first));
+  std::set<NodeId> out;
+  const auto add = [&](const std::vector<Address>& hosts) {
+    for (const Address host : hosts) {
+      if (known.contains(host) && out.size() < kNamedNodesMax) out.emplace(host.value);
+    }
+  };
+  for (const FailureCause* cause : causes) {
+    for (const CauseLink& link : cause->links) {
+      add(link.hosts);
+      add(link.peers);
     }
   }
-  return named.empty() ? holders : named;
+  return out;
 }
 
-// Removes the other nodes from the table, and from the rows that its legend is made of.
-void keep_nodes(const std::set<std::string>& names, Table& table, std::vector<Transition>& rows) {
-  for (std::size_t column = table.columns.size(); column-- > kStepColumns;) {
-    if (names.contains(table.columns[column].title)) continue;
-    const auto offset = static_cast<std::ptrdiff_t>(column);
-    table.columns.erase(table.columns.begin() + offset);
-    for (std::vector<Cell>& cells : table.rows) cells.erase(cells.begin() + offset);
+std::set<NodeId> nodes_with_data(const std::vector<Transition>& rows) {
+  std::set<NodeId> out;
+  for (const Transition& row : rows) {
+    for (const NodeSnapshot& node : row.nodes) {
+      if (node.keys != 0 || is_behind(node)) out.insert(node.node);
+    }
   }
-  for (Transition& row : rows) {
-    std::erase_if(row.nodes, [&names](const NodeSnapshot& node) {
-      return !names.contains(to_name(node.node));
-    });
-  }
+  return out;
 }
 
 std::string excerpt_title(const Table& shown, std::size_t all_rows, std::size_t all_nodes) {
@@ -377,7 +388,7 @@ void put_timeline(Page& page, const RunRecord& record) {
   if (record.transitions.empty()) return;
   page.section("Timeline");
   page.table(timeline_table(record));
-  page.paragraph(legend(record, timeline_rows(record)), 2, 2, Paint::dim);
+  page.paragraph(legend(record, timeline_rows(record), !is_large(record)), 2, 2, Paint::dim);
   put_staleness(page, record);
 }
 
@@ -391,7 +402,23 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     std::ranges::for_each(all.rows, drop_counts);
   }
   std::vector<Transition> steps = timeline_rows(record);
-  const std::size_t node_columns = all.columns.size() - kStepColumns;
+  std::size_t node_columns = all.columns.size() - kStepColumns;
+  const auto keep_nodes = [&](const std::set<NodeId>& kept, bool is_brief) {
+    node_columns = std::max<std::size_t>(is_large(record) ? 0 : node_columns,
+                                         record.transitions.back().nodes.size());
+    for (Transition& row : steps) {
+      std::erase_if(row.nodes, [&kept](const auto& each) { return !kept.contains(each.node); });
+      // If there is no room for both, the keys that a node lacks say more than its repair.
+      for (NodeSnapshot& node : row.nodes) {
+        if (is_brief && node.state == NodeState::syncing && is_behind(node))
+          node.state = NodeState::alive;
+      }
+    }
+    all = small_table(record, steps, is_brief);
+  };
+  const std::set<NodeId> named = named_nodes(record, causes);
+  const bool has_own_columns = !is_large(record) || !named.empty();
+  if (is_large(record) && has_own_columns) keep_nodes(named, /*is_brief=*/false);
   const auto render = [&](const std::set<std::size_t>& indexes) {
     Table table{all.columns};
     std::vector<Transition> shown;
@@ -403,7 +430,8 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     Page page(options.width, options.colour);
     page.section(excerpt_title(table, steps.size(), node_columns));
     page.table(table);
-    if (all.columns.size() > kStepColumns) page.paragraph(legend(record, shown), 2, 2, Paint::dim);
+    if (all.columns.size() > kStepColumns)
+      page.paragraph(legend(record, shown, has_own_columns), 2, 2, Paint::dim);
     return page.take();
   };
   std::set<std::size_t> chosen = essential_rows(record, steps, causes);
@@ -411,12 +439,13 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
       steps_by_relevance(record, steps, chosen, static_cast<std::size_t>(focus_of(record, causes)));
   order.resize(std::min(order.size(), rows));
   if (record.verdict == Verdict::pass) chosen.clear();
-  // The steps of the cause matter more than the state of the nodes.
+  // The steps and the nodes of the cause stay, even if they do not fit.
   const auto is_too_long = [&] {
     return !chosen.empty() && rows_on_screen(render(chosen), options.width) > rows;
   };
-  if (is_too_long()) keep_nodes(essential_nodes(steps, causes), all, steps);
-  if (is_too_long()) keep_nodes({}, all, steps);
+  if (is_too_long() && has_own_columns)
+    keep_nodes(named.empty() ? nodes_with_data(steps) : named, /*is_brief=*/false);
+  if (is_too_long()) keep_nodes(named, /*is_brief=*/true);
   for (const std::size_t i : order) {
     if (!chosen.insert(i).second) continue;
     if (rows_on_screen(render(chosen), options.width) > rows) chosen.erase(i);

@@ -23,6 +23,7 @@ namespace {
 
 bool changes_data(const Step& step) {
   if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
+    if (workload->background) return false;  // Its step completes before its first operation.
     return !workload->model.empty() ||
            std::any_of(workload->mix.begin(), workload->mix.end(),
                        [](const auto& each) { return changes_key(each.first); });
@@ -118,7 +119,7 @@ void Recorder::complete_row(std::size_t transition, bool writes, bool starts_nod
     if (starts_nodes && !world_.node(cell.node).up) awaited.insert(cell.node);
   }
   if (!writes && awaited.empty()) return;
-  late_rows_[transition] = {.awaited = std::move(awaited), .taken = !writes};
+  late_rows_[transition] = {.awaited = std::move(awaited), .taken = !writes, .writes = writes};
   rows_due_ = std::min(rows_due_, record_.transitions[transition].completed + 1s);
 }
 
@@ -126,6 +127,20 @@ void Recorder::close_rows(MonotonicTime at, const FactSource& source, const Fact
   // A step starts a process in another event of the same instant.
   const bool by_step = is_any<fact::ProcessStarted>(fact) && at == record_.transitions.back().at;
   if (at > rows_due_ || (!by_step && !source.twin && !source.node.is_none())) take_late_rows();
+}
+
+void Recorder::close_rows_of_starts(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  const auto* const written = std::get_if<fact::RecordWritten>(&fact);
+  // An external system shows the keys on its disk again after each start.
+  const bool may_be_recovered = !world_.system().reports_internals && written != nullptr &&
+                                written->cause != fact::WriteCause::repair;
+  for (auto& [row, late] : late_rows_) {
+    if (late.writes || late.over || source.twin || at == record_.transitions[row].at ||
+        (may_be_recovered && late.awaited.contains(source.node)))
+      continue;
+    if (!late.taken) take_row(row);
+    late.over = true;
+  }
 }
 
 void Recorder::on_injected(const Step& step, const std::string& says, const Injection& injection) {

@@ -35,6 +35,8 @@ class Recorder final : public RunObserver {
     if (at > rows_due_ ||
         is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact))
       close_rows(at, source, fact);
+    if (is_any<fact::RecordWritten, fact::RecordRemoved, fact::PartitionDropped>(fact))
+      close_rows_of_starts(at, source, fact);
   }
   [[nodiscard]] FactSet interests() const override;
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
@@ -53,6 +55,7 @@ class Recorder final : public RunObserver {
   void take_row(std::size_t transition);
   void complete_row(std::size_t transition, bool writes, bool starts_nodes);
   void close_rows(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void close_rows_of_starts(MonotonicTime at, const FactSource& source, const Fact& fact);
   void take_late_rows();
   void take_rows_of(NodeId returned);
   void take_cells_of(NodeId started, MonotonicTime at);
@@ -85,11 +88,13 @@ class Recorder final : public RunObserver {
   // that one replica has acknowledged is still on its way to the others; nodes that restart are
   // shown when they are back in the cluster, or, where the next step does not wait for that, as
   // they are when their process runs. A row is never taken more than a second late, or after a
-  // process has started or stopped for another reason.
+  // process has started or stopped for another reason. The row of a start is also taken before any
+  // store changes, so it shows the keys of its own time.
   struct LateRow {
     std::set<NodeId> awaited;
     bool taken = false;  // when one of them was back
     bool over = false;   // the next step has fired
+    bool writes = false;
   };
   std::map<std::size_t, LateRow> late_rows_;
   MonotonicTime rows_due_ = kForever;            // of the first late row that is not over
