@@ -27,7 +27,10 @@ struct Explanation {
     MonotonicTime at{};
     std::uint64_t event = 0;
     bool expected = false;  // by the file
-    REJOIN_FIELDS(name, says, at, event, expected)
+    // It is empty unless the violation was chosen although its invariant has an earlier one. Only a
+    // rerun that shows this signature then fails in the same way.
+    std::string signature{};
+    REJOIN_FIELDS(name, says, at, event, expected, signature)
   };
 
   // What a changed run did about the failure. Undecided: the failure stayed away, but so did the
@@ -83,12 +86,11 @@ struct Explanation {
     // kinds moment, copy and log for `moments`.
     std::string kind{};
     std::string says{};
-    bool is_repeated = false;  // Another link reports this lost message, and gives the reason.
-    REJOIN_FIELDS(at, event, kind, says, is_repeated)
+    REJOIN_FIELDS(at, event, kind, says)
   };
   struct Chain {
     std::vector<Link> links{};  // in the order of the run
-    std::uint64_t omitted = 0;  // lesser links, for brevity
+    std::uint64_t omitted = 0;  // earlier lines of evidence
     std::string summary{};      // may be empty
     FailureCause cause{};       // from which `summary` was written
     REJOIN_FIELDS(links, omitted, summary, cause)

@@ -10,14 +10,13 @@
 namespace rejoin {
 
 struct ReportedCause {
-  // The sentence of the failure that it explains. Shrinking changes its keys, nodes and times.
+  // The sentence of the failure in the saved file, even if the cause is not known. Shrinking
+  // changes its keys, nodes and times.
   std::string symptom{};
   std::string text{};  // This is empty if the cause is not known.
   std::optional<FailureCause> details{};
-  // The run violates the same invariant in another way first, and that violation is the symptom.
-  bool is_of_earlier_violation = false;
   friend bool operator==(const ReportedCause&, const ReportedCause&) = default;
-  REJOIN_FIELDS(symptom, text, details, is_of_earlier_violation)
+  REJOIN_FIELDS(symptom, text, details)
 };
 
 }  // namespace rejoin

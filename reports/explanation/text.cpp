@@ -112,13 +112,6 @@ std::vector<Explanation::Link> main_links(std::vector<Explanation::Link> links, 
   return links;
 }
 
-// A lost write appears as a message, and again in the diagnosis, which also gives the reason.
-std::vector<Explanation::Link> without_repeated_losses(const std::vector<Explanation::Link>& all) {
-  std::vector<Explanation::Link> out = all;
-  std::erase_if(out, [](const Explanation::Link& link) { return link.is_repeated; });
-  return out;
-}
-
 std::string conclusions(const Explanation& all, const ExplanationWords& words,
                         const ExplanationOptions& options) {
   Screen screen(options.width, options.colour);
@@ -175,8 +168,7 @@ std::string explanation_text(const Explanation& explanation, const ExplanationOp
 std::string explanation_summary(const Explanation& explanation, const ExplanationOptions& options) {
   const ExplanationWords words = explanation_words(explanation, options);
   const std::string head = explaining::conclusions(explanation, words, options);
-  auto links = explaining::main_links(
-      explaining::without_repeated_losses(links_with_moments(explanation)), explaining::kRowsMax);
+  auto links = explaining::main_links(links_with_moments(explanation), explaining::kRowsMax);
   for (Explanation::Link& link : links)
     link.says = bounded_text(link.says, 2, options.width * 3 / 4);
   // The moments and their log lines stay, however long the conclusions are.

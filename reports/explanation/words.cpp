@@ -152,7 +152,7 @@ Texts of_chain(const Explanation::Chain& chain) {
         "writes.");
   }
   if (chain.omitted != 0)
-    out.push_back("The list omits " + counted(chain.omitted, "minor event") + ".");
+    out.push_back("The list omits " + counted(chain.omitted, "earlier line") + " of evidence.");
   return out;
 }
 

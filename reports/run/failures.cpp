@@ -30,7 +30,8 @@ std::vector<RunFailure> ordered_failures(const RunRecord& record) {
   if (record.cause_details.contains(record.reason.says)) add(record.reason.says, nullptr);
   for (const Diagnosis& missed : record.unmet()) add(missed.says, nullptr);
   std::ranges::stable_sort(out, {}, [&record](const RunFailure& each) {
-    if (each.violation == nullptr) return std::tuple(false, true, MonotonicTime::max());
+    if (each.violation == nullptr)
+      return std::tuple(false, each.name != record.saved_for, MonotonicTime::max());
     return std::tuple(each.violation->expected, each.name != record.saved_for, each.violation->at);
   });
   return out;
@@ -80,15 +81,12 @@ std::string titled_sentence(const std::string& invariant, const std::string& say
 }
 
 std::string symptom_above(const ReportedCause& cause, const std::string& as_found) {
-  return cause.text.empty() || cause.is_of_earlier_violation ? as_found : cause.symptom;
+  return cause.symptom.empty() ? as_found : cause.symptom;
 }
 
 std::vector<std::string> cause_paragraphs(const ReportedCause& cause) {
-  std::vector<std::string> out;
-  if (cause.text.empty()) return out;
-  if (cause.is_of_earlier_violation) out.push_back("First violation: " + cause.symptom);
-  out.push_back("Why: " + cause.text + ".");
-  return out;
+  if (cause.text.empty()) return {};
+  return {"Why: " + cause.text + "."};
 }
 
 Json with_cause(Json object, const ReportedCause& cause) {

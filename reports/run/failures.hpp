@@ -49,7 +49,7 @@ struct RunFailure {
 [[nodiscard]] std::string symptom_above(const ReportedCause& cause, const std::string& as_found);
 // Returns the paragraphs that follow that sentence. There are none if the cause is not known.
 [[nodiscard]] std::vector<std::string> cause_paragraphs(const ReportedCause& cause);
-// Adds the keys `symptom`, `cause` and `cause_details`, which are null if the cause is not known.
+// Adds the keys `symptom`, `cause` and `cause_details`, which are null if they are not known.
 [[nodiscard]] Json with_cause(Json object, const ReportedCause& cause);
 
 }  // namespace rejoin::reports

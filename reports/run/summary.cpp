@@ -200,8 +200,12 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
 std::string cause_sentence(const std::vector<const Violation*>& violations) {
   const Violation& first = *violations.front();
   if (first.invariant == "linearizable") return first.says + ".";
-  const std::string others =
-      violations.size() == 1 ? "" : " (first of " + grouped(violation_count(violations)) + ")";
+  // The violation that a file was saved for is at the front, even if it is not the earliest.
+  const bool is_earliest = first.at <= std::ranges::min(violations, {}, &Violation::at)->at;
+  const std::string others = violations.size() == 1
+                                 ? ""
+                                 : fmt::format(" ({} of {})", is_earliest ? "first" : "one",
+                                               grouped(violation_count(violations)));
   return first.invariant + others + ": " + first.says;
 }
 

@@ -144,20 +144,37 @@ Cell invariant_outcome(const RunRecord& record, const std::string& invariant,
   return {"nothing to check" + (has_reason ? ": " + why->second : ""), Paint::warn};
 }
 
-// What a trace is best narrowed to.
-std::string trace_filter(const RunRecord& record) {
-  if (const auto read = first_wrong_read(record); read != record.reads.end())
-    return " key=" + read->operation.key;
-  const RunTransactions index(record);
-  for (const Violation& violation : record.violations) {
-    if (index.is_of_model(violation)) return std::string(kOperationsFilter);
-    // Some invariants group their violations by something else, such as the kind of operation.
-    const bool is_key = record.history.empty() ||
-                        std::ranges::count(record.history, violation.key, &Operation::key) != 0;
-    if (!violation.key.empty() && is_key) return " key=" + violation.key;
-    if (!violation.node.is_none()) return " node=" + to_name(violation.node);
+// Returns the key that a failure is about, or nothing.
+Key key_of_failure(const RunRecord& record, const RunFailure& failure) {
+  if (failure.details != nullptr) {
+    for (const CauseLink& link : failure.details->links) {
+      if (link.request && std::holds_alternative<how::Write>(link.kind)) return link.request->key;
+    }
+    const auto& request = failure.details->symptom.request;
+    if (request && request->kind != OperationKind::transaction) return request->key;
   }
-  return {};
+  if (failure.violation == nullptr) return {};
+  const Violation& violation = *failure.violation;
+  if (violation.fields.contains("example_key")) return violation.fields.at("example_key");
+  // Some invariants group their violations by something else, such as the kind of operation.
+  const bool is_key = record.history.empty() ||
+                      std::ranges::count(record.history, violation.key, &Operation::key) != 0;
+  return is_key ? violation.key : Key();
+}
+
+// Narrows a trace to the failure that the report puts first, or else to a wrong read.
+std::string trace_filter(const RunRecord& record) {
+  const RunTransactions index(record);
+  for (const RunFailure& failure : ordered_failures(record)) {
+    const Violation* const violation = failure.violation;
+    if (violation != nullptr && index.is_of_model(*violation))
+      return std::string(kOperationsFilter);
+    if (const Key key = key_of_failure(record, failure); !key.empty()) return " key=" + key;
+    if (violation != nullptr && !violation->node.is_none())
+      return " node=" + to_name(violation->node);
+  }
+  const auto read = first_wrong_read(record);
+  return read == record.reads.end() ? "" : " key=" + read->operation.key;
 }
 
 void put_violations(Page& page, const RunRecord& record) {
@@ -276,11 +293,11 @@ NextCommand cure_command(const RunRecord& record, const TextOptions& options,
       break;
     case SuggestedCure::Kind::settings:
       out.purpose = "Run the same events with other settings.";
-      out.label = cure.is_untried ? "other settings" : "passes with";
+      out.label = "passes with";
       break;
   }
   if (cure.is_untried) {
-    out.purpose += " This has not been tried, because a rerun would take long.";
+    out.purpose += " A rerun was too long to finish, so this may not help.";
     out.label += ", untried";
   } else if (record.verdict != Verdict::pass) {
     out.purpose += " This seed then passes.";

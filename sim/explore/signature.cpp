@@ -116,17 +116,12 @@ std::string sentence_of(const Signature& signature, const RunRecord& record) {
   return record.reason.says;
 }
 
-ReportedCause reported_cause(const Signature& signature, const RunRecord& record) {
+void put_first(const Signature& signature, RunRecord& record) {
   const Violation* const own = violation_of(signature, record);
-  const std::string name = own != nullptr ? own->invariant : sentence_of(signature, record);
-  if (!record.cause_details.contains(name)) return {};
-  ReportedCause out{.symptom = name, .text = record.cause_of(name)};
-  out.details = record.cause_details.at(name);
-  if (own == nullptr) return out;
-  const Violation& first = *std::ranges::find(record.violations, name, &Violation::invariant);
-  out.symptom = first.says;
-  out.is_of_earlier_violation = &first != own;
-  return out;
+  record.saved_for = own != nullptr ? own->invariant : sentence_of(signature, record);
+  if (own == nullptr) return;
+  const auto place = record.violations.begin() + (own - record.violations.data());
+  std::rotate(record.violations.begin(), place, place + 1);
 }
 
 Signature signature_of(const Violation& violation) {

@@ -77,7 +77,8 @@ struct Signature {
 // Of a process that died while it ran something: what it said last, and how it ended.
 [[nodiscard]] Signature crash_signature(std::string_view last_words, std::string_view ending);
 
-// Returns the cause that add_causes has put into the record for a failure with this signature.
-[[nodiscard]] ReportedCause reported_cause(const Signature& signature, const RunRecord& record);
+// Makes this failure the one that causes and reports are about. They take the first violation of an
+// invariant in the record, so its violation moves to the front. Call it before add_causes.
+void put_first(const Signature& signature, RunRecord& record);
 
 }  // namespace rejoin::sim

@@ -195,8 +195,9 @@ Bytes analysis_for(const TrialTask& task, const RunOptions& options) {
   RunRecord record =
       task.question == Question::cause ? traced_run(*schedule, full) : run(*schedule, full);
   if (task.question == Question::cause) {
+    put_first(task.signature, record);
     add_causes(*schedule, options, record);
-    return encode(reported_cause(task.signature, record));
+    return encode(reported_cause(task.signature, record, *schedule, options));
   }
   const Violation* const violation = violation_of(task.signature, record);
   if (violation == nullptr || (record.system.empty() && !is_cheap_to_replay(*schedule, record)))
@@ -313,7 +314,16 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
     credit_samples(record);
     *samples = record.samples;
   }
-  if (finds_causes && record.verdict != Verdict::pass) add_causes(schedule, options, record);
+  std::map<std::string, ReportedCause> causes;
+  if (finds_causes && record.verdict != Verdict::pass) {
+    add_causes(schedule, options, record);
+    Trial bare;
+    bare.verdict = record.verdict;
+    bare.signatures = signatures_of(record);
+    bare.scope = record.scope;
+    for (const Signature& each : bare.findings())
+      causes[to_text(each)] = reported_cause(each, record, schedule, options);
+  }
   // A fault may defeat an operator's step in some seeds, but not in all.
   for (const FaultRecord& step : record.faults) {
     if (step.may_miss || step.command == FaultRecord::Command::none ||
@@ -345,7 +355,8 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
             .hashes = code.hashes(),
             .setup_time = record.setup_time,
             .scope = std::move(record.scope),
-            .reason = record.reason.code};
+            .reason = record.reason.code,
+            .causes = std::move(causes)};
   for (const Diagnosis& warning : record.warnings()) out.warning_codes.push_back(warning.code);
   for (const FaultRecord& step : record.faults) {
     if (step.may_miss && step.touched != 0) ++out.drawn_faults;
@@ -374,14 +385,31 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
     const auto example = violation->fields.find("example_key");
     out.keys[to_text(each)] = example == violation->fields.end() ? violation->key : example->second;
   }
-  for (const Signature& each : finds_causes ? out.findings() : std::vector<Signature>())
-    out.causes[to_text(each)] = reported_cause(each, record);
   return out;
 }
 
 ReportedCause Trial::cause_of(const Signature& signature) const {
   const auto found = causes.find(to_text(signature));
-  return found == causes.end() ? ReportedCause{} : found->second;
+  return found == causes.end() ? ReportedCause{.symptom = says_of(signature)} : found->second;
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): the second call finds its violation at the front.
+ReportedCause reported_cause(const Signature& signature, const RunRecord& record,
+                             const Schedule& schedule, const RunOptions& options) {
+  const Violation* const own = violation_of(signature, record);
+  ReportedCause out{.symptom = sentence_of(signature, record)};
+  const std::string& name = own != nullptr ? own->invariant : out.symptom;
+  if (!record.cause_details.contains(name)) return out;
+  if (own != nullptr &&
+      own != &*std::ranges::find(record.violations, name, &Violation::invariant)) {
+    RunRecord focused = record;
+    put_first(signature, focused);
+    add_causes(schedule, options, focused);
+    return reported_cause(signature, focused, schedule, options);
+  }
+  out.text = record.cause_of(name);
+  out.details = record.cause_details.at(name);
+  return out;
 }
 
 std::string Trial::says_of(const Signature& signature) const {
@@ -512,8 +540,8 @@ void complete_cause(Workers& workers, const Schedule& schedule, const Signature&
   if (runs_programs(schedule) && signature.what == "programs-behave") return;
   auto found = ask_about<ReportedCause>(workers, Question::cause, schedule, signature)
                    .value_or(ReportedCause{});
-  // The run of a program may not repeat.
-  if (!found.text.empty() || !runs_programs(schedule)) cause = std::move(found);
+  // The time may run out, and the run of a program may not repeat.
+  if (!found.text.empty()) cause = std::move(found);
 }
 
 std::optional<std::vector<LinkKind>> cause_kinds(Workers& workers, const Schedule& schedule,

@@ -92,6 +92,7 @@ struct Trial {
   [[nodiscard]] bool breaks(std::string_view what) const;
   // What it says of that signature, or of the first that it has; empty without findings.
   [[nodiscard]] std::string says_of(const Signature& signature) const;
+  // It has only the symptom unless `causes` has that signature.
   [[nodiscard]] ReportedCause cause_of(const Signature& signature) const;
   friend bool operator==(const Trial&, const Trial&) = default;
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
@@ -112,6 +113,10 @@ struct Trial {
 [[nodiscard]] Trial run_trial(const Schedule& schedule, const RunOptions& options,
                               bool setup_may_fail = false,
                               std::vector<std::vector<std::int64_t>>* samples = nullptr);
+// Returns the cause of the failure with this signature, in a record that has its causes. If the
+// record has the cause of another violation of that invariant, the run is analyzed again.
+[[nodiscard]] ReportedCause reported_cause(const Signature& signature, const RunRecord& record,
+                                           const Schedule& schedule, const RunOptions& options);
 // Of a run that took its process along.
 [[nodiscard]] Trial trial_of(std::uint64_t seed, const Workers::Death& death);
 

@@ -110,10 +110,11 @@ ExitStatus execute(const ExplainCommand& command) {
   ProgressLine progress;
   const Schedule schedule = job.schedule(job.first_seed);
   const bool expectations = command.selection.expectations;
+  const sim::Found found = sim::found_of(job.scenario);
   auto explanation = sim::explain_failure(
       schedule,
       {.failure = command.failure,
-       .preferred = sim::found_of(job.scenario).broke,
+       .preferred = found.broke,
        .without = command.without,
        .weathers = command.reseeds,
        .jobs = jobs_that_fit(command.jobs, run_memory_bytes(schedule)),
@@ -122,6 +123,7 @@ ExitStatus execute(const ExplainCommand& command) {
                .measurements = &job.scenario.measurements().all},
        .finish =
            [&](RunRecord& record) {
+             found.put_first_in(record);
              if (job.trials == 1)
                reports::add_measured(job.scenario.measurements(), schedule, expectations, record);
            },

@@ -153,7 +153,7 @@ void add_origin(const Job& job, RunRecord& record) {
   record.file = job.file;
   record.scenario = job.title();
   sim::add_file_warnings(job.scenario, record);
-  record.saved_for = sim::found_of(job.scenario).broke;
+  sim::found_of(job.scenario).put_first_in(record);
 }
 
 // `index`: of the job among all of them.

@@ -231,6 +231,9 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
                                   counted(progress.groups.size(), "way");
   for (const std::string& name : result.never_judged) {
     verdict += "; " + name + " had nothing to check in any schedule";
+    const RequestOutcome* const asked = progress.scope.requests.find(RequestKind::invariant, name);
+    if (const Omission* const reason = asked == nullptr ? nullptr : asked->reason())
+      verdict += " (for example, " + reason->why + ")";
   }
   if (progress.unknown != 0)
     verdict += "; in " + counted(progress.unknown, "schedule") + ", " + progress.why_unknown;

@@ -6,7 +6,9 @@
 #include "reports/measured/measured.hpp"
 #include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
+#include "sim/app/guard.hpp"
 #include "sim/explore/signature.hpp"
+#include "sim/explore/trial.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
@@ -61,15 +63,17 @@ void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out)
         continue;
       }
       const Violation* const broken = sim::violation_of(signature, record);
-      out.push_back({.rule = signature.what,
-                     .signature = slug,
-                     .says = sim::sentence_of(signature, record),
-                     .scenario = record.scenario,
-                     .file = done.job->file,
-                     .line = broken != nullptr ? line_of_step(*done.job, record, broken->at) : 0,
-                     .seed = record.seed,
-                     .reproduce = done.commands[trial],
-                     .cause = sim::reported_cause(signature, record)});
+      out.push_back(
+          {.rule = signature.what,
+           .signature = slug,
+           .says = sim::sentence_of(signature, record),
+           .scenario = record.scenario,
+           .file = done.job->file,
+           .line = broken != nullptr ? line_of_step(*done.job, record, broken->at) : 0,
+           .seed = record.seed,
+           .reproduce = done.commands[trial],
+           .cause = sim::reported_cause(signature, record, done.job->schedule(record.seed),
+                                        {.dispatch = guarded_dispatch()})});
     }
   }
 }

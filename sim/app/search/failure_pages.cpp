@@ -1,5 +1,6 @@
 #include "sim/app/search/failure_pages.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 
@@ -11,7 +12,7 @@
 #include "sim/app/guard.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/file_warnings.hpp"
-#include "sim/explore/fuzz/found.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
 #include "sim/run/causes/why.hpp"
@@ -38,10 +39,12 @@ constexpr std::size_t kReplaysMax = 30;
 struct Replay {
   std::string file{};
   std::optional<std::uint64_t> seed{};  // The default is the seed of the file.
-  std::string invariant{};              // The page puts this failure first.
+  // The page is about the failure with this slug, or else about the one with this sentence.
+  std::string slug{};
+  std::string symptom{};
   std::string command{};
   std::string incident{};
-  REJOIN_FIELDS(file, seed, invariant, command, incident)
+  REJOIN_FIELDS(file, seed, slug, symptom, command, incident)
 };
 
 std::string incident_of(const CampaignRecord& record) {
@@ -73,8 +76,15 @@ std::string page_of(const Replay& replay) {
   sim::explain(schedule, options, unexplained, record);
   record.file = job.file;
   sim::add_file_warnings(job.scenario, record);
-  record.saved_for = replay.invariant;
-  if (record.saved_for.empty()) record.saved_for = sim::found_of(job.scenario).broke;
+  const std::vector<sim::Signature> shown = sim::signatures_of(record);
+  auto subject = std::ranges::find(shown, replay.symptom, [&record](const sim::Signature& each) {
+    return sim::sentence_of(each, record);
+  });
+  const auto named = std::ranges::find_if(shown, [&replay](const sim::Signature& each) {
+    return sim::is_saved_as(each, sim::without_settings(replay.slug));
+  });
+  if (named != shown.end()) subject = named;
+  if (subject != shown.end()) sim::put_first(*subject, record);
   sim::add_causes(schedule, {.dispatch = guarded_dispatch()}, record);
   return reports::run_page_json(
       record, events,
@@ -109,12 +119,14 @@ reports::FailurePages failure_pages(const std::vector<CampaignRecord>& records,
       // These would only kill another worker, the second after a long wait.
       if (each.what == "crash" || each.what == "hang") continue;
       add(i, each.slug,
-          record.is_regression ? Replay{record.file, each.first_seed, each.what, each.reproduce,
-                                        failure_replay::incident_of(record)}
-                               : Replay{each.saved, {}, each.what, each.reproduce});
+          record.is_regression
+              ? Replay{record.file, each.first_seed, each.slug, each.says, each.reproduce,
+                       failure_replay::incident_of(record)}
+              : Replay{each.saved, {}, each.slug, each.cause.symptom, each.reproduce});
     }
     for (const ReplayedFailure& each : record.replayed) {
-      if (!each.reproduce.empty()) add(i, each.slug, {each.file, {}, {}, each.reproduce});
+      if (!each.reproduce.empty())
+        add(i, each.slug, {each.file, {}, each.slug, each.cause.symptom, each.reproduce});
     }
   }
   return out;

@@ -122,6 +122,8 @@ class Enumerator {
     limit_ = TimeLimit(options_.time_max);
     for (std::size_t i = 0; i < progress_.groups.size(); ++i) {
       if (options_.shrinks && !stops_shrinking()) shrink_group(progress_.groups[i], out_.kept[i]);
+      if (!out_.kept[i].file.ends_with("/shrunk.yaml"))
+        explain_as_found(progress_.groups[i], out_.kept[i]);
     }
     return std::move(out_);
   }
@@ -296,6 +298,21 @@ class Enumerator {
         failure_file(schedule, from, {"Found by `rejoin enumerate`; not shrunk."}, {}, nullptr);
     const bool is_saved = went_well(findings_.save_schedule(group.signature, yaml + reseeded));
     out_.kept.push_back({.file = is_saved ? from.folder + "/schedule.yaml" : "", .shrunk_to = {}});
+  }
+
+  void explain_as_found(const Group& group, Enumeration::Kept& kept) {
+    kept.cause.symptom = group.says;
+    if (!options_.explains || options_.interrupted()) return;
+    Workers worker({.patience = options_.patience}, trial_work(options_.run));
+    worker.give_up_when([this] { return limit_.is_over_for_reports(); });
+    const Schedule schedule = schedule_of(group);
+    // The trial of a program has the cause of its crash.
+    if (const auto answer =
+            group.signature.what == "programs-behave" && !waits_for_program(group.signature)
+                ? ask(worker, task_of_schedule(schedule))
+                : std::nullopt)
+      kept.cause = trial_of(schedule.seed, *answer).cause_of(group.signature);
+    complete_cause(worker, schedule, group.signature, kept.cause);
   }
 
   void shrink_group(const Group& group, Enumeration::Kept& kept) {

@@ -59,7 +59,7 @@ struct Enumeration {
   struct Kept {
     std::string file;       // empty: it could not be saved
     std::string shrunk_to;  // empty: it was not shrunk
-    ReportedCause cause{};  // It is known only for a file that was shrunk.
+    ReportedCause cause{};  // It explains the run of `file`.
   };
   EnumerationProgress progress;
   std::vector<Kept> kept;  // for each of its groups

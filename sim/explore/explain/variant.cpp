@@ -57,12 +57,20 @@ Summary summary_of(const RunRecord& record) {
     return out;
   }
   for (const Violation& each : record.violations) {
-    if (out.find(each.invariant) != nullptr || is_of_cut_end(each, record)) continue;
+    if (is_of_cut_end(each, record)) continue;
+    const std::string signature = to_text(signature_of(each));
+    out.signatures.try_emplace(signature, each.at);
+    if (out.find(each.invariant) != nullptr) continue;
+    const bool has_earlier = std::ranges::any_of(record.violations, [&](const Violation& other) {
+      return other.invariant == each.invariant && other.at < each.at &&
+             signature_of(other) != signature_of(each);
+    });
     out.failures.push_back({.name = each.invariant,
                             .says = each.says,
                             .at = each.at,
                             .event = each.event,
-                            .expected = each.expected});
+                            .expected = each.expected,
+                            .signature = has_earlier ? signature : ""});
   }
   std::ranges::stable_sort(out.failures, {}, &Explanation::Failure::at);
   const auto add_at_end = [&](const std::string& name, const std::string& says) {
@@ -178,7 +186,9 @@ Summary run_variant(const Schedule& schedule, const Variant& variant, const Summ
   if (options.verdict_only) options.measurements = nullptr;
   options.has_controls = false;
   // An expectation concerns the whole run, and an expected violation may excuse an earlier one.
-  if (options.expectations || !schedule.expect.violates.empty())
+  const Explanation::Failure* const awaited = original.find(options.ends_at_violation_of);
+  if (options.expectations || !schedule.expect.violates.empty() ||
+      (awaited != nullptr && !awaited->signature.empty()))
     options.ends_at_violation_of.clear();
   Labels pinned;
   while (true) {  // Each round but one pins another step, and a pinned step does not wait.
@@ -211,14 +221,16 @@ Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
   // A metric without a value misses its bound too, but that is another failure.
   const bool is_unmeasured =
       is_expectation(name) && has(variant.unjudged, name) && !has(original.unjudged, name);
+  const Explanation::Failure* const own = original.find(name);
+  const std::string signature = own == nullptr ? "" : own->signature;
   if (const Explanation::Failure* const again = variant.find(name);
       again != nullptr && !is_unmeasured &&
+      (signature.empty() || variant.signatures.contains(signature)) &&
       (name != unmet::kNeverFired.code || variant.unfired == original.unfired)) {
     // Far from the original, it is probably another violation of the same invariant.
-    const bool moved =
-        again->event != 0 && std::chrono::abs(again->at - original.find(name)->at) > 1s;
-    return is(Result::fails,
-              "the run still fails" + (moved ? ", at " + to_seconds_text(again->at) : ""));
+    const MonotonicTime at = signature.empty() ? again->at : variant.signatures.at(signature);
+    const bool moved = again->event != 0 && own != nullptr && std::chrono::abs(at - own->at) > 1s;
+    return is(Result::fails, "the run still fails" + (moved ? ", at " + to_seconds_text(at) : ""));
   }
   for (const std::string& label : variant.unfired) {
     if (original.fired.contains(label))

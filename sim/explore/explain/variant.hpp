@@ -50,9 +50,10 @@ struct Summary {
   std::string verdict_says{};
   std::string digest{};  // empty: the run took its process along
   bool is_unknown = false;
-  std::map<std::string, MonotonicTime> symptoms{};  // by failure; known only of the original
+  std::map<std::string, MonotonicTime> symptoms{};    // by failure; known only of the original
+  std::map<std::string, MonotonicTime> signatures{};  // of the violations, with their first times
   REJOIN_FIELDS(is_unknown, failures, unjudged, fired, unfired, pinned, end, events, verdict_says,
-                digest, symptoms)
+                digest, symptoms, signatures)
 
   [[nodiscard]] const Explanation::Failure* find(const std::string& name) const;
 };

@@ -85,6 +85,13 @@ const Signature* Found::among(std::span<const Signature> signatures) const {
   return nullptr;
 }
 
+void Found::put_first_in(RunRecord& record) const {
+  record.saved_for = broke;
+  if (slug.empty()) return;
+  const std::vector<Signature> shown = signatures_of(record);
+  if (const Signature* const own = among(shown)) put_first(*own, record);
+}
+
 Found found_of(const Scenario& saved) {
   return found_section::read(saved.tree());
 }

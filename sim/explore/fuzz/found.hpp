@@ -37,6 +37,8 @@ struct Found {
 
   // Returns the signature that is this failure, or null.
   [[nodiscard]] const Signature* among(std::span<const Signature> signatures) const;
+  // Makes the causes and the reports of a run of the saved file begin with this failure.
+  void put_first_in(RunRecord& record) const;
 };
 
 [[nodiscard]] Found found_of(const Scenario& saved);

@@ -89,6 +89,30 @@ timeline:
   - { label: look, at: 6s, read: { keys: key-1..key-2, via: node-3, direct: true } }
 check: [no-stale-read]
 """
+# Each cut causes a stale read, and the two reads have different signatures.
+EARLY_AND_LATE = """
+cluster: { nodes: 3, partitions: 1 }
+timeline:
+  - { label: insert, at: 1s, write: { key: old, via: node-1 } }
+  - { label: early, at: 2s, isolate: node-3, for: 1s }
+  - { label: create, write: { key: new, via: node-1 } }
+  - { label: first, at: 4s, read: { key: new, via: node-3, direct: true } }
+  - { label: late, at: 10s, isolate: node-2, for: 1s }
+  - { label: update, write: { key: old, via: node-1 } }
+  - { label: second, at: 12s, read: { key: old, via: node-2, direct: true } }
+check: [no-stale-read]
+"""
+FULL_DISKS = """
+cluster: { nodes: 3, replication: 2, partitions: 16 }
+versions: timestamp
+sync: rejoin-sync
+disk: { capacity: 540KiB }
+timeline:
+  - { label: load, write: { keys: key-1..key-60, value-size: 10KiB, level: all } }
+  - { label: dies, at: 5s, crash: node-3 }
+  - { label: look, at: 30s, read: key-1..key-60 }
+check: [acknowledged-writes-survive]
+"""
 
 
 def flat(text):
@@ -153,6 +177,30 @@ class SameCause(Case):
             self.assertEqual(page_data(file.with_name("html"))["failures"][0]["cause"], [f"Why: {cause}."])
         self.assertTrue(report["replayed"][0]["cause"])
 
+    def test_each_failure_of_one_seed_has_its_own_cause_times_and_commands(self):
+        file = self.file(EARLY_AND_LATE)
+        rejoin("fuzz", file, "--runs", 1, "-j", 1, "--no-shrink", "--save-dir", file.with_name("saved"),
+               *outputs(file, "json", "html"))
+        failures = json.loads(file.with_name("json").read_text())["failures"]
+        pages = page_data(file.with_name("html"))["runs"]
+        rejoin("run", file, *outputs(file, "sarif"))
+        results = sarif_results(file.with_name("sarif"))
+        for failure, result, (step, key, second) in zip(failures, results, (("early", "new", 4), ("late", "old", 12)),
+                                                        strict=True):
+            details = failure["cause_details"]
+            self.assertEqual(details["minimal_sets"], [[step]])
+            self.assertEqual(details["symptom"]["at_ns"] // 10**9, second)
+            self.assertEqual(failure["symptom"], failure["says"])
+            self.assertEqual(result["properties"]["cause"], failure["cause"])
+            page = json.loads(pages["0/" + failure["signature"]])
+            self.assertEqual((page["violations"][0]["key"], page["causes"][0]["text"]), (key, failure["cause"]))
+            report = flat(rejoin("run", failure["saved"], "-v").stdout)
+            self.assertIn(failure["cause"], report)
+            self.assertIn(f"--trace key={key} ", report)
+        explained = as_json("explain", failures[1]["saved"], "--reseeds", 0, "-j", 1)
+        self.assertEqual(explained["causes"], [["late"]])
+        self.assertNotIn("early", json.dumps(explained["chain"]))
+
     def test_a_regression_has_its_cause(self):
         file = self.file(MISSED)
         healthy = self.file("timeline: [{ write: a }]\n")
@@ -167,12 +215,43 @@ class FirstScreen(Case):
     def screen(self, scenario, *flags):
         return rejoin("run", self.file(scenario), *flags).stdout
 
-    def test_the_timeline_keeps_the_failover_and_the_read_and_admits_missing_columns(self):
+    def test_the_timeline_keeps_the_failover_the_read_and_the_nodes_of_the_cause(self):
         screen = self.screen(FAILOVER)
         for label in ("link", "alone", "dies", "(failover)", "look"):
             self.assertIn(f"\n  {label}  ", screen)
-        self.assertRegex(screen, r"(2 nodes of 5|without the columns of the nodes); -v shows all")
+        self.assertRegex(screen, r"\n  step .* node-4 +node-5\n")
         self.assertLessEqual(len(screen.splitlines()), 35)
+
+    def test_a_large_cluster_has_columns_for_the_nodes_of_the_cause(self):
+        self.assertRegex(self.screen(MISSED.replace("nodes: 3", "nodes: 8, replication: 8")), r"\n  step .* node-3\n")
+
+    def test_a_row_shows_no_keys_that_arrived_after_its_time(self):
+        rows = self.report("""
+cluster: { nodes: 4, initial-members: 2, replication: 4, partitions: 4, rebalance: staged }
+versions: timestamp
+timeline:
+  - { label: app, background: true, workload: { keys: key-1..key-9, for: 2s, rate: 20/s } }
+  - { label: grow, at: 5s, join: [node-3, node-4] }
+  - { label: later, at: 9s, wait: true }
+""")["transitions"]
+        keys = {row["label"]: [node["keys"] for node in row["nodes"].values()] for row in rows}
+        self.assertEqual((set(keys["app"]), keys["grow"][2:]), ({0}, [0, 0]))
+        self.assertEqual(keys["later"], [keys["grow"][0]] * 4)
+
+    def test_a_vacuous_run_says_what_became_of_its_operations(self):
+        down = "timeline: [{ at: 1s, crash: nodes, for: 1m }, { write: key-1..key-2 }]\n"
+        half = "timeline: [{ write: a }, { at: 1s, crash: node-2, for: 1m }, { read: { key: a, level: all } }]\n"
+        for scenario, reason in (
+            ("timeline: [{ write: a }]\ncheck: [no-stale-read]\n", "no step reads"),
+            ("timeline: [{ write: a }]\ncheck: [no-resurrection]\n", "no step deletes"),
+            ("timeline: [{ write: a }]\n", "`check` lists none"),
+            (down + "check: [acknowledged-writes-survive]\n", "all 2 writes timed out while every node was down"),
+            (half + "check: [linearizable]\n", "the only read was refused while node-2 was down"),
+        ):
+            self.assertRegex(flat(self.screen(scenario)), "^VACUOUS .*" + reason)
+        file = self.file(down + "check: [acknowledged-writes-survive]\n")
+        search = rejoin("fuzz", file, "--runs", 1, "-j", 1, "--save-dir", file.with_name("saved"))
+        self.assertIn("while every node was down", flat(search.stdout))
 
     def test_a_repeated_incident_does_not_fill_the_screen(self):
         self.assertEqual(self.screen(EVICTIONS).count("(removal)"), 3)
@@ -216,9 +295,15 @@ class Cures(Case):
         scenario = "sync: rejoin-sync\ntimeline: [{ write: a }]\nexpect: { metrics: { messages: { at-most: 1 } } }\n"
         self.assertEqual(self.suggestion(scenario)[0], "trace")
 
-    def test_a_cure_for_a_long_run_is_marked_as_untried(self):
+    def test_a_change_that_passes_while_reads_miss_their_writes_is_no_cure(self):
+        self.assertEqual(self.report(FULL_DISKS)["verdict"], "fail")
+        self.assertNotIn("--sync none", self.suggestion(FULL_DISKS)[1])
+
+    def test_preloaded_keys_do_not_prevent_a_cure(self):
         scenario = MISSED.replace("no-stale-read", "replicas-converge") + "preload: { keys: key-1..key-10001 }\n"
-        self.assertEqual(self.suggestion(scenario)[0], "with repair, untried")
+        label, command = self.suggestion(scenario)
+        self.assertEqual(label, "with repair")
+        self.assertEqual(as_json(*shlex.split(command)[1:])["metrics"]["stale_keys"], 0)
 
 
 class Shrinking(Case):

@@ -124,7 +124,7 @@ TEST_CASE("T0-T5 needs the crash, whose restart is kept, and no luck") {
   CHECK(it["faults"][1]["without"]["result"] == "undecided");  // Nobody answers the read.
   CHECK(it["last_chance"].is_null());
   CHECK(it["decisive_step"]["label"] == "T4");
-  check_says(it["chain"], {"node-3 crashes", "removes node-3", "node-1 stores write client-1/125",
+  check_says(it["chain"], {"node-3 crashes", "node-1 stores write client-1/125",
                            "the write never reached it", "node-3 restarts", "NOT FOUND"});
   check_says(it["twin"]["partings"], {"on node-3", "NOT FOUND", "client-1/125"});
 }
@@ -290,6 +290,22 @@ timeline:
 check: [no-stale-read]
 )")});
   check_says(it["chain"], {"node-3 will crash", "node-3 crashes", "NOT FOUND"});
+}
+
+TEST_CASE("the chain has no fault and no request that the cause and the violation do not name") {
+  const test::Scratch scratch;
+  const std::string chain = explained({"--reseeds", "0", scratch.write("noise.yaml", R"(format: 1
+timeline:
+  - { label: noise, at: 1s, pause: node-2, for: 500ms }
+  - { label: cut, at: 2s, isolate: node-3, for: 1s }
+  - { label: put, write: { keys: [mine, other], via: node-1 } }
+  - { label: ask, at: 4s, read: { key: mine, via: node-3, direct: true } }
+check: [no-stale-read]
+)")})["chain"]
+                                .dump();
+  check_says(chain, {"step cut:", "write of mine", "step cut ends", "NOT FOUND"});
+  CHECK(chain.find("noise") == std::string::npos);
+  CHECK(chain.find("of other") == std::string::npos);
 }
 
 TEST_CASE("a cut that was healed does not end a second time") {
