@@ -108,7 +108,9 @@ class Lab::Bench {
     // A log follows a preloaded key only if it knows of it from the start.
     Focus focus;
     if (is_long_run(schedule)) {
-      focus = focus_of(schedule, given_.run, checked_run(schedule, given_.run));
+      RunRecord plain = checked_run(schedule, given_.run);
+      if (given_.finish) given_.finish(plain);
+      focus = focus_of(schedule, given_.run, plain);
       focus.is_exclusive = omits_history(schedule);
     }
     Recording run = record_run(schedule, options, until, /*with_picture=*/true, focus);
