@@ -88,12 +88,28 @@ struct Explanation {
     std::string says{};
     REJOIN_FIELDS(at, event, kind, says)
   };
+  // The lines of all nodes around the moment at which an external system stopped answering.
+  struct MergedLog {
+    struct Line {
+      MonotonicTime at{};
+      std::string node{};
+      std::string text{};
+      std::uint64_t count = 1;  // of the node's lines of that form, on this side of the moment
+      bool is_unusual = false;  // No node logged such a line while the cluster was healthy.
+      REJOIN_FIELDS(at, node, text, count, is_unusual)
+    };
+    MonotonicTime moment{};
+    std::vector<Line> lines{};  // in the order of the run
+    std::uint64_t omitted = 0;  // further forms of lines, which are farther from the moment
+    REJOIN_FIELDS(moment, lines, omitted)
+  };
   struct Chain {
     std::vector<Link> links{};  // in the order of the run
     std::uint64_t omitted = 0;  // earlier lines of evidence
     std::string summary{};      // may be empty
     FailureCause cause{};       // from which `summary` was written
-    REJOIN_FIELDS(links, omitted, summary, cause)
+    MergedLog log{};
+    REJOIN_FIELDS(links, omitted, summary, cause, log)
   };
 
   // A node's answer to a direct read was `before` at `from`, and `after` at `until`.

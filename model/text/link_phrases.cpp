@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <vector>
 
 #include "model/check.hpp"
 #include "model/records/link_kind.hpp"
@@ -522,12 +523,18 @@ constexpr LinkPhrase kAll[] = {
 }  // namespace link_phrases
 
 std::span<const LinkPhrase> all_link_phrases() {
-  return link_phrases::kAll;
+  static const std::vector<LinkPhrase> all = [] {
+    std::vector<LinkPhrase> out(std::begin(link_phrases::kAll), std::end(link_phrases::kAll));
+    std::ranges::copy(stall_phrases(), std::back_inserter(out));
+    return out;
+  }();
+  return all;
 }
 
 const LinkPhrase& phrase_of(LinkKind kind) {
-  const auto* const found = std::ranges::find(link_phrases::kAll, kind, &LinkPhrase::kind);
-  CHECK_THAT(found != std::end(link_phrases::kAll));
+  const std::span<const LinkPhrase> all = all_link_phrases();
+  const auto found = std::ranges::find(all, kind, &LinkPhrase::kind);
+  CHECK_THAT(found != all.end());
   return *found;
 }
 

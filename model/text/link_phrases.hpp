@@ -21,6 +21,8 @@ struct LinkPhrase {
 
 // They are ordered by topic, and cause_text.cpp relies on that order.
 [[nodiscard]] std::span<const LinkPhrase> all_link_phrases();
+// Returns the last of them, those of how::Stall.
+[[nodiscard]] std::span<const LinkPhrase> stall_phrases();
 [[nodiscard]] const LinkPhrase& phrase_of(LinkKind kind);
 
 }  // namespace rejoin

@@ -63,6 +63,17 @@ struct AsJson {
   static Json of(const LogLine& it) {
     return {{"at_ns", ns(it.at)}, {"node", to_name(it.node)}, {"text", it.text}};
   }
+  static Json of(const Explanation::MergedLog::Line& it) {
+    return {{"at_ns", ns(it.at)},
+            {"node", it.node},
+            {"text", it.text},
+            {"count", it.count},
+            {"unusual", it.is_unusual}};
+  }
+  static Json of(const Explanation::MergedLog& it) {
+    if (it.lines.empty()) return nullptr;
+    return {{"moment_ns", ns(it.moment)}, {"lines", of(it.lines)}, {"omitted", it.omitted}};
+  }
   static Json of(const Explanation::Moment& it) {
     return {{"node", to_name(it.node)}, {"from_ns", ns(it.from)}, {"until_ns", ns(it.until)},
             {"before", of(it.before)},  {"after", of(it.after)},  {"current", it.is_current},
@@ -118,6 +129,7 @@ std::string explanation_json(const Explanation& explanation, const ExplanationOp
                     {"decisive_step", AsJson::of(explanation.step)},
                     {"chain", AsJson::of(links_with_moments(explanation))},
                     {"moments", AsJson::of(explanation.moments)},
+                    {"log", AsJson::of(explanation.chain.log)},
                     {"cause", cause.failure.empty() ? Json() : cause_json(cause)},
                     {"twin", AsJson::of(explanation.twin)},
                     {"runs", explanation.runs},

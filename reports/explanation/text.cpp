@@ -80,6 +80,31 @@ void put_links(Page& page, const std::vector<Explanation::Link>& links) {
   page.table(table);
 }
 
+// Shows at most `count` lines: the unusual ones, and then those that are nearest to the moment.
+void put_log(Page& page, const Explanation::MergedLog& log, std::size_t count, std::size_t width) {
+  using Line = Explanation::MergedLog::Line;
+  std::vector<Line> lines = log.lines;
+  const auto distance = [&log](const Line& each) {
+    return std::pair(!each.is_unusual, std::chrono::abs(each.at - log.moment));
+  };
+  while (lines.size() > count) lines.erase(std::ranges::max_element(lines, {}, distance));
+  Table table{{{"", Align::right}, {""}, {""}}};
+  for (const Line& each : lines) {
+    const std::string repeats = each.count == 1 ? "" : " (" + grouped(each.count) + " such lines)";
+    table.rows.push_back(
+        {{to_seconds_text(each.at)},
+         {each.node + (each.is_unusual ? " *" : ""), each.is_unusual ? Paint::bad : Paint::dim},
+         {bounded_text(each.text, 2, width * 3 / 4) + repeats}});
+  }
+  page.table(table);
+  std::string note;
+  if (std::ranges::any_of(lines, &Line::is_unusual))
+    note = "* No node logged such a line while the cluster was healthy.";
+  if (const std::uint64_t omitted = log.omitted + log.lines.size() - lines.size(); omitted != 0)
+    append_item(note, "Not shown: " + count_text(omitted, "other line") + '.', " ");
+  if (!note.empty()) page.paragraph(note, 2, 2, Paint::dim);
+}
+
 void put_pairs(Page& page, const std::string& title, const std::vector<Explanation::Pair>& pairs) {
   if (pairs.empty()) return;
   Table table{{{title}, {"this run"}, {"counterfactual run"}}};
@@ -152,6 +177,10 @@ std::string explanation_text(const Explanation& explanation, const ExplanationOp
     if (!words.chain.empty()) page.blank();
     explaining::put_links(page, links_with_moments(explanation));
   }
+  if (const Explanation::MergedLog& log = explanation.chain.log; !log.lines.empty()) {
+    page.section("What did the nodes log around " + to_seconds_text(log.moment) + "?");
+    explaining::put_log(page, log, log.lines.size(), options.width);
+  }
   if (begin("How does a counterfactual run differ?", words.twin) && explanation.twin) {
     const Explanation::Contrast& contrast = explanation.twin->contrast;
     explaining::put_pairs(page, "difference", contrast.partings);
@@ -181,6 +210,11 @@ std::string explanation_summary(const Explanation& explanation, const Explanatio
         Page page(options.width, options.colour);
         explaining::put_links(page, explaining::main_links(links, std::max(count, least)));
         page.blank();
+        if (const Explanation::MergedLog& log = explanation.chain.log; !log.lines.empty()) {
+          page.paragraph("The log of all nodes around " + to_seconds_text(log.moment) + ":", 0);
+          explaining::put_log(page, log, std::clamp<std::size_t>(count, 3, 8), options.width);
+          page.blank();
+        }
         put_next_lines(page, words.next, explanation.failure ? "Add -v for the full report." : "");
         return head + "\n" + page.take();
       });

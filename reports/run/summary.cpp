@@ -35,8 +35,20 @@ std::vector<std::string> crash_excerpt(const Violation& violation) {
     if (frames.size() == kFramesInSummary || (!frames.empty() && !is_frame)) break;
     if (is_frame) frames.push_back(item->line());
   }
+  const auto is_nameless = [](const std::string& frame) {
+    return frame.find(" ?? (") != std::string::npos ||
+           frame.find(" __libc_start") != std::string::npos;
+  };
+  std::vector<std::string> all = violation.evidence.texts();
+  if (!is_report && !frames.empty() && std::ranges::all_of(frames, is_nameless)) {
+    // Without symbols, the output says more than the stack.
+    all.clear();
+    for (const EvidenceItem* const item : violation.evidence.printed()) {
+      if (item->kind == EvidenceItem::Kind::program_output) all.push_back(item->line());
+    }
+    if (!all.empty()) frames.clear();
+  }
   if (!frames.empty()) return frames;
-  const std::vector<std::string> all = violation.evidence.texts();
   const auto count = static_cast<std::ptrdiff_t>(
       std::min(all.size(), is_report ? kFramesInSummary : kLastWordsInSummary));
   const auto first = is_report ? all.begin() : all.end() - count;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "model/records/link_kind.hpp"
+#include "model/records/stall/stall.hpp"
 #include "model/text/cause_text.hpp"
 #include "model/wire.hpp"
 
@@ -26,7 +27,7 @@ bool is_enumerator() {
 
 template <class Enum, std::size_t Number = 0>
 void add_values(std::vector<LinkKind>& out) {
-  if constexpr (!std::is_same_v<Enum, PlainKind> && Number < 24) {
+  if constexpr (!std::is_same_v<Enum, PlainKind> && Number < 48) {
     if (is_enumerator<static_cast<Enum>(Number)>()) out.emplace_back(static_cast<Enum>(Number));
     add_values<Enum, Number + 1>(out);
   }

@@ -37,6 +37,7 @@
 #include "sim/explore/trial.hpp"
 #include "sim/linux/captures.hpp"
 #include "sim/linux/file_keeper.hpp"
+#include "sim/run/causes/stall/stall.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
 #include "sim/run/causes/why.hpp"
 #include "sim/run/run.hpp"
@@ -201,6 +202,7 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     // Of many trials only what their summary needs.
     if (job.trials > 1) record.history = {};
     record.values.reset();
+    if (sim::input_error_of(record) == nullptr) record.stall.reset();
     if (is_brief && trial != 0 && record.verdict == Verdict::pass && record.violations.empty()) {
       record.metrics.clear();
       record.transitions = std::vector<Transition>();
@@ -418,7 +420,9 @@ ExitStatus execute(const RunCommand& command) {
     }
     for (const RunRecord& record : outcome.trials) {
       if (const Violation* const wrong = sim::input_error_of(record)) {
-        return fail_with(error_text(job.place() + ": " + wrong->says));
+        const std::string why = sim::why::setup_cause(job.schedule(record.seed), record);
+        return fail_with(error_text(job.place() + ": " + wrong->says +
+                                    (why.empty() ? "" : "\nWhy: " + why + '.')));
       }
     }
     if (reports::worst_verdict(outcome.trials) == Verdict::pass) {

@@ -12,6 +12,7 @@
 #include "sim/explore/explain/recording.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/cited.hpp"
+#include "sim/run/causes/stall/stall.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim::explaining {
@@ -283,7 +284,9 @@ Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& fa
   Labels faults = named_steps(cause);
   for (const Labels& set : cause.minimal_sets) faults.insert(faults.end(), set.begin(), set.end());
   if (cause.minimal_sets.empty()) faults.insert(faults.end(), causes.begin(), causes.end());
-  return event_chain::Builder(run, failure, cause).build(faults);
+  Explanation::Chain out = event_chain::Builder(run, failure, cause).build(faults);
+  out.log = why::merged_log(run.record, cause);
+  return out;
 }
 
 }  // namespace rejoin::sim::explaining

@@ -6,6 +6,7 @@
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/explain/searches.hpp"
 #include "sim/run/causes/links.hpp"
+#include "sim/run/causes/stall/stall.hpp"
 #include "sim/system/long_run.hpp"
 
 namespace rejoin::sim {
@@ -108,6 +109,15 @@ bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record) {
 void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& record,
                 const explaining::Finisher& finish) {
   using namespace explaining;
+  if (record.verdict == Verdict::vacuous && record.violations.empty() && record.stall != nullptr &&
+      !never_served(record.served).empty()) {
+    const why::Links links = why::of_lasting_stall({schedule, record}, record.virtual_end);
+    if (!links.empty()) {
+      store_cause(record.reason.says,
+                  {.failure = record.reason.code, .symptom = {record.virtual_end}, .links = links},
+                  record);
+    }
+  }
   if ((record.verdict == Verdict::pass || record.verdict == Verdict::vacuous) &&
       record.violations.empty())
     return;

@@ -1,34 +1,14 @@
 // Chooses the log lines to show for a moment.
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <string>
 #include <tuple>
 
+#include "model/text/log_lines.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/values/moments.hpp"
 
 namespace rejoin::sim::explaining {
-
-namespace log_forms {
-namespace {
-
-// Lines that differ only in words with digits, such as times, addresses and ids, have one form.
-std::string form_of(std::string_view text) {
-  const auto is_in_word = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
-  std::string out;
-  while (!text.empty()) {
-    const auto length = std::ranges::find_if_not(text, is_in_word) - text.begin();
-    const std::string_view word =
-        text.substr(0, std::max<std::size_t>(1, static_cast<std::size_t>(length)));
-    out += word.find_first_of("0123456789") == std::string_view::npos ? word : "#";
-    text.remove_prefix(word.size());
-  }
-  return out;
-}
-
-}  // namespace
-}  // namespace log_forms
 
 std::vector<LogLine> telling_lines(const std::vector<MomentSubject::Line>& log,
                                    const LogWindow& window, const Key& key) {
@@ -45,9 +25,9 @@ std::vector<LogLine> telling_lines(const std::vector<MomentSubject::Line>& log,
   };
   std::map<std::string, Form> forms;
   for (const MomentSubject::Line& each : log) {
-    if (std::ranges::all_of(each.text, [](unsigned char c) { return std::isalnum(c) == 0; }))
-      continue;
-    Form& form = forms[log_forms::form_of(each.text)];
+    const std::string name = log_form(each.text);
+    if (name.empty()) continue;
+    Form& form = forms[name];
     if (each.at < window.from || each.at > window.until) {
       ++form.elsewhere;
       continue;

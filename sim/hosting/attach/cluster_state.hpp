@@ -22,6 +22,8 @@ class Lan;
 struct ClientCommons;
 }  // namespace real
 
+class StallWatch;
+
 class ClusterState {
  public:
   ClusterState() = default;
@@ -63,6 +65,7 @@ struct ClusterSlot {
   std::shared_ptr<real::ClientCommons> clients{};  // likewise
   // The states that the nodes have reached since the run began, for `start-after`.
   std::set<std::pair<NodeId, StartCondition::Kind>> milestones{};
+  StallWatch* stall = nullptr;  // It is null if the run wants only a verdict.
 };
 
 // The Machine that the simulator gives to registered systems.

@@ -16,6 +16,7 @@
 #include "model/system.hpp"
 #include "model/value_name.hpp"
 #include "protocols/client/messages.hpp"
+#include "sim/hosting/inspect/stall_watch.hpp"
 #include "sim/kernel/resident.hpp"
 #include "sim/system/system.hpp"
 
@@ -116,6 +117,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
     refusal_ = spec->is_program ? rejoin::Refusal::wanted : rejoin::Refusal::silent;
     const Outside outside(is_outside_ ? options_.dispatching : nullptr);
     const bool is_node = options_.self != kServices;
+    inspect_packet_ = spec->inspect_packet;
     has_services_ = spec->make_services != nullptr;
     const auto make = is_node ? spec->make : spec->make_services;
     CHECK_THAT(make != nullptr);
@@ -150,6 +152,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
   }
 
   void ask(const SystemRequest& request) override {
+    if (StallWatch* const watch = stall_watch()) watch->on_request(node(), request);
     tell([&request] { return "request " + to_name(request.id); },
          [&request](Replica& replica) { replica.on_request(request); });
   }
@@ -221,6 +224,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
                std::to_string(answer.instead.value) + ", and there is none",
            {{"client", to_name(request.id.client)}, {"to", std::to_string(answer.instead.value)}}});
     }
+    if (StallWatch* const watch = stall_watch()) watch->on_answer(node(), request.id, answer);
     if (request.id.n >= Inspections::kFirstNumber) {
       if (is_inspected()) cluster().inspections.on_answer(request.id.n, answer);
       return;
@@ -246,6 +250,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
     if (std::exchange(has_ended_, true)) return;
     fact::ProgramFailed shortened = failure;
     shortened.how = with_excerpts(failure.how);
+    if (StallWatch* const watch = stall_watch()) watch->on_ending(node(), stall_failure(shortened));
     publish(std::move(shortened));
     // The run ends instead, because a client has to stay.
     if (!is_client_machine(options_.self)) env_.halt(failure.how);
@@ -328,6 +333,8 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
                              ", and there is none",
                          {{"message", std::string(kind)}, {"to", std::to_string(to.value)}}});
     }
+    if (StallWatch* const watch = stall_watch(); watch != nullptr && is_data(body, true))
+      watch->flow(node(), to).tried.add(watch->now());
     // The n-th of its name to that node is the same draw in another schedule.
     const std::uint64_t what = mix(hash64(kind), to.value);
     env_.send(address, transport,
@@ -348,6 +355,16 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
                 .incarnation = {}};
     }
     observer_.on_fact(source, Fact(std::move(fact)));
+  }
+
+  [[nodiscard]] StallWatch* stall_watch() const {
+    return options_.cluster == nullptr ? nullptr : options_.cluster->stall;
+  }
+
+  // Whether the message has bytes of a program, which an acknowledgment of TCP has not.
+  [[nodiscard]] bool is_data(std::string_view body, bool or_opens) const {
+    const auto packet = inspect_packet_ == nullptr ? std::nullopt : inspect_packet_(body);
+    return !packet || packet->data_offset < body.size() || (or_opens && packet->opens);
   }
 
   [[nodiscard]] bool is_inspected() const {
@@ -376,6 +393,9 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
     if (frame.kind == SystemMessage::kind) {
       const auto message = decode<SystemMessage>(frame.body);
       if (!message || (is_client(from) && !options_.has_client_machines)) return false;
+      if (StallWatch* const watch = stall_watch();
+          watch != nullptr && is_data(message->body, false))
+        watch->flow(message->from, node()).received.add(watch->now());
       tell(
           [&message] {
             return "the message `" + message->name + "` from " + to_name(message->from);
@@ -402,6 +422,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
   const bool is_shadow_;
   std::vector<NodeId> nodes_;
   std::map<std::string, std::uint64_t> drawn_;
+  decltype(SystemSpec::inspect_packet) inspect_packet_ = nullptr;
   bool is_outside_ = false;
   bool has_services_ = false;
   rejoin::Refusal refusal_{};  // another one is in this namespace

@@ -14,6 +14,7 @@
 #include "sim/hosting/inspect/inspector.hpp"
 #include "sim/hosting/inspect/rejected_replies.hpp"
 #include "sim/hosting/inspect/separation.hpp"
+#include "sim/hosting/inspect/stall_watch.hpp"
 #include "sim/linux/captures.hpp"
 #include "sim/linux/file_keeper.hpp"
 #include "sim/system/cluster.hpp"
@@ -32,7 +33,9 @@ class OwnRun final : public RunningSystem {
         cluster_{.schedule = &schedule_, .spins = spins, .awaits_exit = run.awaits_exit},
         inspector_(run, cluster_),
         setup_(run),
-        separation_(run.view) {
+        separation_(run.view),
+        stall_(run.view) {
+    if (!run.wishes.verdict_only) cluster_.stall = &stall_;
     cluster_.is_disturbed = [&run] {
       const auto is_down = [&run](const auto& each) {
         return !each.second.up && !run.kernel.is_spare(run.kernel.address_of(each.first));
@@ -42,7 +45,9 @@ class OwnRun final : public RunningSystem {
   }
 
   [[nodiscard]] std::vector<RunObserver*> observers() override {
-    return {&rejected_replies_, &separation_, &setup_};
+    std::vector<RunObserver*> out = {&rejected_replies_, &separation_, &setup_};
+    if (cluster_.stall != nullptr) out.push_back(cluster_.stall);
+    return out;
   }
   [[nodiscard]] ReplicaReader* replicas() override { return &inspector_; }
   [[nodiscard]] std::optional<RecoveryCost::Sources> repair_evidence() override {
@@ -140,6 +145,7 @@ class OwnRun final : public RunningSystem {
     setup_.add_to(record);
     separation_.add_to(record);
     if (cluster_.state) cluster_.state->add_to(record);
+    if (cluster_.stall != nullptr) cluster_.stall->add_to(record);
     for (const Address host : run().kernel.hosts()) {
       if (Resident* const resident = run().kernel.resident(host)) resident->on_run_end();
     }
@@ -153,6 +159,7 @@ class OwnRun final : public RunningSystem {
     cluster_.awaits_exit = {};
     cluster_.is_disturbed = {};
     cluster_.inspections = {};
+    cluster_.stall = nullptr;
   }
 
  private:
@@ -192,6 +199,7 @@ class OwnRun final : public RunningSystem {
   Inspector inspector_;
   Setup setup_;
   Separation separation_;
+  StallWatch stall_;
   RejectedReplies rejected_replies_;
 };
 

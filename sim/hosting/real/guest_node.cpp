@@ -10,6 +10,7 @@
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "sim/hosting/exit_diagnosis.hpp"
+#include "sim/hosting/inspect/stall_watch.hpp"
 #include "sim/hosting/real/container/node_options.hpp"
 #include "sim/hosting/real/date_hint.hpp"
 #include "sim/hosting/real/life.hpp"
@@ -82,6 +83,8 @@ GuestNode::GuestNode(Machine& machine, const SystemOptions& options,
   if (const std::string& image = options.deployment.container.image; !image.empty())
     os::CodeWitness::note_hash("the image " + image, image_of(options).digest);
   hardware_.set_resident(*this);
+  if (cluster_.stall != nullptr)
+    cluster_.stall->set_camera(machine.node(), std::bind_front(&GuestNode::picture, this));
 }
 
 GuestNode::~GuestNode() {
@@ -102,6 +105,7 @@ void GuestNode::tell_witness() {
 }
 
 void GuestNode::end_programs() {
+  if (cluster_.stall != nullptr) cluster_.stall->set_camera(machine_.node(), {});
   if (std::exchange(has_programs_, false)) tell_witness();
   network_.silence();
   storage_.freeze();
@@ -146,6 +150,7 @@ void GuestNode::on_timer(std::uint64_t timer) {
   advance();
   if (timer == kLaunch) {
     has_programs_ = true;
+    note_start();
     launch();
   }
   if (timer == kOwn) on_own_timer();
@@ -168,6 +173,7 @@ void GuestNode::on_killed() {
   if (std::exchange(has_programs_, false)) tell_witness();
   ++kills_;
   os_->kill_all();
+  waits_.forget();
   storage_.on_programs_killed();
   forget_programs();
   actions_.clear();
@@ -352,6 +358,7 @@ void GuestNode::on_server_exit(const std::string& process, int status) {
       status == 0 ? ProgramCrash{}
                   : crash_output_.finish({CrashOutput::Time(now()), WEXITSTATUS(status), stack});
   const bool is_segfault = is_segmentation_fault(status, crash, last_lines_);
+  note_exit(how, crash);
   // A program that cannot write is right to stop, but not to crash.
   if (storage_.has_failed() && (!is_segfault || allows_crashes()))
     return machine_.halt("the program ended (" + how + ")");

@@ -21,6 +21,7 @@
 #include "sim/kernel/resident.hpp"
 #include "sim/linux/captures.hpp"
 #include "sim/linux/debug/sanitizer_report.hpp"
+#include "sim/linux/debug/waits.hpp"
 #include "sim/linux/filesystem/file_system.hpp"
 #include "sim/linux/filesystem/storage/storage.hpp"
 #include "sim/linux/kernel/linux.hpp"
@@ -74,6 +75,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   void on_reported(std::string_view line) final;
   void on_inexact(std::string_view why) final;
   void on_call(const std::string& text) final;
+  void on_outcome(const GuestThread& thread, const Outcome& outcome) final;
+  void on_connection_refused(NodeId peer, std::uint16_t port) final;
   void on_fatal_signal(const GuestThread& thread, int signal) final;
   void on_ending(const GuestProcess& process) final;
 
@@ -96,6 +99,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   // Fails the node if the line completes a sanitizer's report.
   void watch_for_reports(std::string_view line);
   [[nodiscard]] const ValueMask& mask() const { return mask_; }
+  // Records why a request has failed, for the cause of a failure. It masks `says`.
+  void note_trouble(RequestId request, Stall::Failed::How how, std::string_view says) const;
   // Adds a line of a program to the log.
   void log_output(std::string_view line);
   // Whether a `restart` policy may cover this end of a server. It never covers a crash, such as a
@@ -116,6 +121,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
     machine_.answer(request, {.result = ResultKind::unavailable});
   }
   virtual void on_own_timer() {}
+  // Adds what the node still waits for, if it is not ready.
+  virtual void describe_readiness(MachinePicture& /*picture*/) const {}
   virtual void hear(std::string_view /*line*/) {}  // that a program has written
 
   [[nodiscard]] Network& network() { return network_; }
@@ -128,12 +135,16 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   // Around all that a program may notice.
   void advance();
   void go_on();
+  // The server has just been started.
+  void note_start();
 
  private:
   // Adds the last lines of the output.
   void fail_with(fact::ProgramFailed failure);
   // The same after it has stopped all programs, unless they have been stopped already.
   void stop_with(fact::ProgramFailed failure);
+  [[nodiscard]] MachinePicture picture();
+  void note_exit(const std::string& how, const ProgramCrash& crash);
   void tell_witness();
   void check_host_limits();
   void watch_for_dates(std::string_view line);
@@ -151,6 +162,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   FileSystem files_;
   Network network_;
   std::unique_ptr<Linux> os_;
+  WaitTracker waits_{*os_};
+  MonotonicTime started_{};                                 // by the clock of the run
   std::map<std::uint64_t, std::function<void()>> actions_;  // by timer
   std::uint64_t last_timer_;
   const Duration date_shift_;

@@ -126,6 +126,8 @@ class ProgramNode final : public GuestNode {
     has_listened_ = is_asking_ = is_ready_ = false;
     is_launched_ = true;
     launched_ = now();
+    last_probe_ = {};
+    note_start();
     ask_ready();
     if (options().sharding.repaired.is_ready || requests_.repaired) claim_watch_.start();
   }
@@ -145,11 +147,18 @@ class ProgramNode final : public GuestNode {
     using Stage = Operable::Stage;
     return is_ready_ ? Stage::ready : has_listened_ ? Stage::listening : Stage::starting;
   }
+  void describe_readiness(MachinePicture& picture) const override {
+    if (is_launched_ && !has_listened_ && !is_listening())
+      picture.unopened_port = requests_.ready_port;
+    picture.probe = last_probe_.says;
+    picture.is_probe_answered = last_probe_.is_answered;
+  }
   void probe_claim(const std::function<void(bool)>& done) {
     const bool is_readiness = options().sharding.repaired.is_ready;
     if (is_readiness && (is_ready() || !requests_.ready)) return done(is_ready());
     caller_.probe(is_readiness ? *requests_.ready : *requests_.repaired, kAnswerWithin,
                   [this, is_readiness, done](const Caller::Probed& result) {
+                    if (is_readiness) last_probe_ = result;
                     is_ready_ =
                         is_ready_ || (is_readiness && result.has_succeeded && has_programs());
                     done(result.has_succeeded);
@@ -270,13 +279,15 @@ class ProgramNode final : public GuestNode {
     is_asking_ = true;
     caller_.probe(*requests_.ready, kAnswerWithin, [this](const Caller::Probed& result) {
       is_asking_ = false;
+      last_probe_ = result;
       is_ready_ = is_ready_ || result.has_succeeded;
       last_refusal_ = result.has_succeeded ? "" : ": " + result.why;
     });
   }
 
-  std::string last_refusal_;  // of `ready`, after a colon
-  std::string tried_;         // the version; empty: it has been compared, or need not be
+  std::string last_refusal_;   // of `ready`, after a colon
+  Caller::Probed last_probe_;  // of `ready`
+  std::string tried_;          // the version; empty: it has been compared, or need not be
   ScenarioForms requests_;
   Supervisor supervisor_;
   Caller caller_;

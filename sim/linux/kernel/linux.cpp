@@ -308,6 +308,7 @@ bool Linux::answer(GuestThread& thread) {
   const Outcome outcome = perform(*this, thread);
   if (text) listener_.on_call(text->with(outcome));
   if (is_over_ || thread.state == GuestThread::State::ended) return false;
+  listener_.on_outcome(thread, outcome);
   if (outcome.kind == Outcome::Kind::wait) return false;
   const long call = thread.call.number;
   if (outcome.kind == Outcome::Kind::native && (call == SYS_execve || call == SYS_execveat)) {

@@ -95,6 +95,10 @@ class LinuxListener {
   virtual void on_reported(std::string_view /*line*/) {}
   // With LinuxOptions::shows_calls.
   virtual void on_call(const std::string& /*text*/) {}
+  // A system call has ended or begun to wait. The thread still has its arguments.
+  virtual void on_outcome(const GuestThread& /*thread*/, const Outcome& /*outcome*/) {}
+  // `peer` is none if the port is on this machine.
+  virtual void on_connection_refused(NodeId /*peer*/, std::uint16_t /*port*/) {}
   // The thread is stopped at a fault signal, which is about to kill its process.
   virtual void on_fatal_signal(const GuestThread& /*thread*/, int /*signal*/) {}
   // The process is about to lose its memory and its files.

@@ -8,6 +8,7 @@
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/causes/analyses.hpp"
+#include "sim/run/causes/stall/stall.hpp"
 #include "sim/run/causes/subjects.hpp"
 #include "sim/run/causes/values/write_path.hpp"
 
@@ -46,6 +47,7 @@ class Diagnoser {
   [[nodiscard]] Links evidence() const {
     if (about_.topic == Topic::too_rare)
       return tree({.kind = Kind::too_rare, .at = symptom_, .name = about_.name});
+    if (Links out = of_stall(run_, failure_, violation_, symptom_); !out.empty()) return out;
     if (run_.log == nullptr || !run_.log->world().shows_stores()) return of_values();
     if (run_.provenance == nullptr) {
       const Links stored = is_about_time() ? Links{} : of_data(run_, about_, symptom_);

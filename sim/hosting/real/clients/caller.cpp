@@ -39,6 +39,11 @@ struct Referral {
   }
 };
 
+std::string status_and_body(const Reply& reply) {
+  const bool adds_body = !reply.body.empty() && reply.why.find(reply.body) == std::string::npos;
+  return adds_body ? reply.why + ": " + reply.body : reply.why;
+}
+
 }  // namespace
 
 // Nobody waits for the answer any longer than this.
@@ -97,7 +102,8 @@ void Caller::probe(const RequestForm& form, Duration patience,
        .patience = patience,
        .done = [done](const Reply& reply, bool /*is_of_before*/) {
          const SystemAnswer answer = reply.answer.value_or(SystemAnswer{});
-         done({answer.result == ResultKind::ok, reply.why, answer.value});
+         done({answer.result == ResultKind::ok, reply.why, answer.value, status_and_body(reply),
+               reply.is_complete});
        }});
 }
 
@@ -119,6 +125,12 @@ void Caller::redirect(const SystemRequest& request, const Reply& reply, bool is_
 }
 
 void Caller::conclude(const SystemRequest& request, Reply reply) {
+  if (!reply.answer ||
+      (reply.answer->result == ResultKind::unavailable && !reply.answer->is_not_owner)) {
+    using How = Stall::Failed::How;
+    const How how = !reply.is_complete ? How::no_server : reply.answer ? How::refused : How::error;
+    node_.note_trouble(request.id, how, status_and_body(reply));
+  }
   if (!node_.has_programs() && !reply.answer) return;
   if (reply.is_rejected) {
     machine_.log_line({"rejoin: rejected the response to " + to_name(request.id) + ": " + reply.why,

@@ -36,6 +36,8 @@ class Caller {
     bool has_succeeded = false;
     std::string why{};   // of a failure
     std::string text{};  // of the reply if it has succeeded, or else of a command's output
+    std::string says{};  // `why`, with the beginning of the body
+    bool is_answered = false;
   };
   // A command is killed after `patience`, unless that is 0, and `done` is then not called.
   void probe(const RequestForm& form, Duration patience,

@@ -269,6 +269,7 @@ void Sender::on_response(const Shared& attempt, Response response) {
   if (attempt->invocations.front().intent == Intent::probe && reply.answer && !reply.why.empty() &&
       attempt->form().protocol() == Protocol::command)
     reply.answer->value = response.content.as_text();
+  reply.is_complete = response.is_complete;
   for (std::string* const text : {&reply.why, &reply.body, &reply.mismatch.says})
     *text = node_.mask()(*text);
   if (!reply.redirect || node_at(*reply.redirect) != node_.machine().node())

@@ -215,6 +215,17 @@ class MaelstromNode final : public GuestNode {
     if (!reply.generated.empty()) {
       machine().claim("the owner of id " + reply.generated, to_name(request.id));
     }
+    if (!reply.answer || reply.answer->result == ResultKind::unavailable) {
+      using How = Stall::Failed::How;
+      const auto member = [&body](const char* name) {
+        const auto found = body.find(name);
+        if (found == body.end()) return std::string();
+        return found->is_string() ? found->get<std::string>() : found->dump();
+      };
+      const std::string text = member("text");
+      note_trouble(request.id, reply.answer ? How::refused : How::error,
+                   member("type") + ' ' + member("code") + (text.empty() ? "" : ": " + text));
+    }
     if (reply.answer) machine().answer(request, *reply.answer);
   }
 

@@ -97,6 +97,7 @@ struct Reply {
   std::vector<history::Datum> outputs{};
   bool is_rejected = false;  // the server responded, and `why` says why that is of no use
   std::string body{};        // with `why`: the beginning of the response's body, on one line
+  bool is_complete = false;  // The server has sent a whole response.
 
   [[nodiscard]] static Reply of(ResultKind result, std::string why = {}) {
     return {.answer = SystemAnswer{.result = result}, .why = std::move(why)};

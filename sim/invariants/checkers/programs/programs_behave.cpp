@@ -105,6 +105,18 @@ std::string symptom_of(const ProgramCrash& crash) {
   return out + (out.empty() ? "in " : " in ") + function_in(crash.frames.front());
 }
 
+// The address of a function without a symbol tells a reader nothing, so it is left out.
+std::string sentence_of(const fact::ProgramFailed& failed) {
+  const ProgramCrash& crash = failed.crash;
+  std::string out = failed.how;
+  if (const std::size_t at = out.find(" in ?? (");
+      at != std::string::npos && !failed.code.empty()) {
+    const std::size_t begin = at - (at != 0 && out[at - 1] == ',' ? 1 : 0);
+    out.erase(begin, std::min(out.find(')', at), out.size() - 1) + 1 - begin);
+  }
+  return crash.is_error_doubtful || crash.error.empty() ? out : out + ": " + shortened(crash.error);
+}
+
 Evidence evidence_of(const FactEvent& event, const std::string& host,
                      const fact::ProgramFailed& failed) {
   using Kind = EvidenceItem::Kind;
@@ -155,12 +167,11 @@ class ProgramsBehave final : public Invariant {
       failure = {.code = kCodeReported, .fields = {{kFieldCause, failed->how}}};
     if (!symptom.empty()) failure.fields[kFieldSymptom] = symptom;
     if (!error.empty()) failure.fields["error"] = error;
-    report(event,
-           {.node = event.source.node,
-            .says = node + ": " + failed->how + (error.empty() ? "" : ": " + shortened(error)),
-            .evidence = evidence.lines(),
-            .code = std::move(failure.code),
-            .fields = std::move(failure.fields)});
+    report(event, {.node = event.source.node,
+                   .says = node + ": " + sentence_of(*failed),
+                   .evidence = evidence.lines(),
+                   .code = std::move(failure.code),
+                   .fields = std::move(failure.fields)});
   }
 
   void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t event) override {

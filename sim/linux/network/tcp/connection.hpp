@@ -159,6 +159,10 @@ class Connection {
   [[nodiscard]] State state() const { return state_; }
   // As tcp_poll, without EPOLLERR.
   [[nodiscard]] std::uint32_t readiness() const;
+  // A listener has opened it.
+  [[nodiscard]] bool is_passive() const { return is_passive_; }
+  // As take_error(), but it stays.
+  [[nodiscard]] int error() const { return error_; }
   [[nodiscard]] bool is_opening() const {
     return state_ == State::syn_sent || state_ == State::syn_received;
   }

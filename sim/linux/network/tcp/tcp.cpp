@@ -314,8 +314,11 @@ void Tcp::commit(ControlBlock& block) {
 void Tcp::update(ControlBlock& block) {
   if (!std::exchange(block.is_changed_, true)) changed_.push_back(block.shared_from_this());
   const bool is_closed = block.state() == tcp::State::closed;
-  if (!block.is_opening() && std::exchange(block.is_connecting_, false) && !is_closed)
-    network_.note_attempt(block.remote, true);
+  if (!block.is_opening() && std::exchange(block.is_connecting_, false)) {
+    if (!is_closed) network_.note_attempt(block.remote, true);
+    if (block.error() == ECONNREFUSED)
+      os_.listener().on_connection_refused(block.peer, block.remote.port);
+  }
   if (block.listener_ != nullptr && !block.is_opening()) {
     TcpSocket& listener = *std::exchange(block.listener_, nullptr);
     if (!is_closed) listener.on_connection(block.shared_from_this());

@@ -37,6 +37,7 @@ class TcpSocket final : public InetSocket, private TcpOwner {
   Outcome control(GuestThread& thread, unsigned request, std::uint64_t argument) override;
   Outcome linger(GuestThread& thread) override;
 
+  [[nodiscard]] const ControlBlock& block() const { return *block_; }
   [[nodiscard]] bool is_kept_by_client() const {
     const ControlBlock* const other = tcp_.other_end(*block_);
     return other != nullptr && other->owner != nullptr && other->owner->keeps_for_reuse();
