@@ -167,7 +167,7 @@ TEST_CASE("a mistake in the scenario is not blamed on a fault" * doctest::test_s
   Stalled({.bug = "never-listens", .system = ", listens-within: 2s"})
       .check("had not opened port 8080 .*condition variable.*loading the snapshot");
   const Stalled token({.bug = "token", .timeline = kRestart});
-  token.check("401 Unauthorized: bad token.*No node served any write");
+  token.check("401 Unauthorized: bad token.*No node served any request");
   CHECK(!token.has("boom"));
 }
 
