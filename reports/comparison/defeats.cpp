@@ -146,6 +146,9 @@ std::string measured_cause(const ComparisonRecord& record, const RankedCandidate
   const bool is_loss = is_above && defeat.subject == "lost_writes";
   if (!is_loss && !leaves_keys_behind(defeat, run)) return {};
   if (only_deletes_are_undone(run)) return "deleted keys come back";
+  // A typed cause says whether the dropped hints mattered.
+  if (run.dropped_hints != 0 && run.why.empty())
+    return "it dropped " + counted(static_cast<std::uint64_t>(run.dropped_hints), "hint");
   return !is_loss && metric_of(run, "repair_bytes") == 0 ? "no repair ran" : "";
 }
 

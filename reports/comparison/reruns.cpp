@@ -84,15 +84,20 @@ const Rematch* rematch_of(const ComparisonRecord& record, const RankedCandidate&
 
 std::string bottleneck_words(const Bottleneck& bottleneck) {
   const SettingChange& setting = bottleneck.changes.front();
-  if (setting.from.empty()) return "its " + setting.path + " " + bottleneck.effect;
+  if (setting.from.empty()) return bottleneck.effect + " " + setting.path + "=" + setting.to;
   return fmt::format("{}{}={} {}", setting.is_default ? "the default " : "", setting.path,
                      setting.from, bottleneck.effect);
 }
 
 std::string bottleneck_words(const ComparisonRecord& record, const RankedCandidate& candidate) {
   std::string out;
-  for (const Bottleneck* const each : bottlenecks_of(record, candidate))
+  const Bottleneck* last = nullptr;
+  for (const Bottleneck* const each : bottlenecks_of(record, candidate)) {
+    // Later steps are about the defeat of a rerun.
+    if (last != nullptr && each->step != last->step && last->metric != kHarmedKeys) break;
     append_item(out, bottleneck_words(*each), each->step == 0 ? ", and " : "; after that, ");
+    last = each;
+  }
   return out;
 }
 

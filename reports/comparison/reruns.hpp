@@ -10,6 +10,9 @@
 
 namespace rejoin::reports {
 
+// The metric of a bottleneck that does not end a failure alone: keys that are stale or lost.
+inline constexpr const char* kHarmedKeys = "harmed_keys";
+
 // Returns those in the cell of its defeat, or in any of its incidents if it loses by its cost.
 [[nodiscard]] std::vector<const Bottleneck*> bottlenecks_of(const ComparisonRecord& record,
                                                             const RankedCandidate& candidate);
@@ -19,7 +22,7 @@ namespace rejoin::reports {
 
 // `sync.hinted-handoff.cap=20 drops the hints beyond the cap`.
 [[nodiscard]] std::string bottleneck_words(const Bottleneck& bottleneck);
-// Joins those of a candidate. It is empty if no rerun has confirmed a setting.
+// Joins those behind its defeat. It is empty if no rerun has confirmed a setting.
 [[nodiscard]] std::string bottleneck_words(const ComparisonRecord& record,
                                            const RankedCandidate& candidate);
 

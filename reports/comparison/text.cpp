@@ -170,7 +170,8 @@ class ComparisonText {
     for (std::string& each : loser_sentences(record_)) sentences.push_back(std::move(each));
     if (!sentences.empty()) page_.blank();
     for (const std::string& sentence : sentences) page_.paragraph(sentence, 0, 2);
-    say_whole(rematch_sentences(record_), is_matrix ? 1 : 2, Paint::plain);
+    const std::size_t wins = rematch_sentences(record_, /*only_wins=*/true).size();
+    say_whole(rematch_sentences(record_), wins > 1 ? 2 : 1, Paint::plain);
     caveats();
     // A matrix has too many causes for one screen. That of the closest candidate comes first.
     if (is_matrix && std::ranges::all_of(all.conditions, &Recommendation::best)) return;

@@ -362,6 +362,8 @@ export interface Candidate {
   cost: number | null;
   /** Bytes by what they were for. Null for an external system. */
   ledger: Record<string, number> | null;
+  /** The parts of its recovery. An external system has no detection. Null if it was not split. */
+  time?: { detection_ns: number | null; waiting_ns: number; transfer_ns: number } | null;
   strategy: string;
   /** By path. Null unless it is one of the file's candidates. */
   settings?: Record<string, string> | null;
@@ -377,6 +379,9 @@ export interface Question {
   limits: { metric: string; at_least: number | null; at_most: number | null }[];
   matrix_caption: string;
   ledger_title: string;
+  time_title?: string;
+  /** These say which parts of the recovery times could not be observed. */
+  time_caveats?: string[];
   /** The causes of disqualifications, a sentence each. */
   whys: string[];
   /** A row for each candidate in each condition. */

@@ -197,6 +197,10 @@ test(
     assert.match(await page.locator('.matrix .cause').textContent(), /node-3.*--set incident=/s);
     for (const chart of ['[aria-labelledby=ledger]', '[aria-labelledby=daily]', 'svg.map'])
       assert.equal(await page.locator(`${chart} .disqualified`).count(), 6, chart);
+    assert.match(
+      await page.locator('[aria-labelledby=recovery]').innerText(),
+      /Time to convergence.*merge\+hints.*detection .*waiting .*transfer /s,
+    );
     assert.equal(await page.getByLabel('x axis').inputValue(), 'outage_day_bytes');
     assert.equal(await page.locator('svg.map .limit').count(), 1);
     // The winner costs a two-thousandth of the dearest, and is still drawn to be seen.

@@ -94,14 +94,16 @@ void WorkLeft::expect_seeds(const Recommendation& condition) {
 }
 
 void WorkLeft::expect_reruns(const FinishedRuns& finished) {
-  constexpr std::int64_t kRematchRuns = 3;  // on average, as some have none
+  // This is an average, as some losers have no rematch, and others a second step.
+  const auto later_runs =
+      static_cast<std::int64_t>(std::min<std::uint64_t>(record_.seeds_asked - 1, 3));
   const bool is_first_step = std::ranges::all_of(
       finished, [](const FinishedRuns::value_type& each) { return each.first.changes.empty(); });
   std::set<const Share*> counted;
   for (const CompareTask& task :
        find_bottlenecks(record_, scenarios_, finished, options_.are_runs_long).tasks) {
     Share& share = share_of(task.strategy, task.cell);
-    share.runs_left += 1 + (is_first_step && counted.insert(&share).second ? kRematchRuns : 0);
+    share.runs_left += 1 + (is_first_step && counted.insert(&share).second ? later_runs : 0);
   }
 }
 

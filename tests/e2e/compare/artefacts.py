@@ -105,12 +105,13 @@ class Cases(Comparison):
                          [(each["cost"], each["name"] == "a") for each in shown["ranking"][0]["candidates"]])
 
     def test_a_disqualification_has_its_cause(self):
+        self.flags = ("--no-hazards",)
         found = self.candidates(OUTAGE + """
 candidates: { cassandra: cassandra, grace: { sync: merkle, tombstones: { rule: grace, grace: 10s } } }""",
                                 "--set", "timeline.load.workload.mix={ write: 50%, delete: 50% }")
         self.assertRegex(found["cassandra"]["evidence"], "power loss.*no hint covers")
-        self.assertIn("passes are 7d apart", found["cassandra"]["cause"])
-        self.assertEqual(found["grace"]["cause"], "deleted keys come back: tombstones are kept for 10s; the outage is 1m")
+        self.assertIn("period=7d makes it wait for a periodic pass", found["cassandra"]["cause"])
+        self.assertRegex(found["grace"]["cause"], "^deleted keys come back: tombstones.grace=10s drops tombstones")
 
     def test_a_profile_without_a_first_map_can_preload(self):
         self.passing("profile: clusterkit\npreload: { keys: key-1..key-9 }\ntimeline: [{ at: 9s, read: key-1 }]\ncheck: [replicas-converge]")

@@ -110,6 +110,7 @@ class Incidents(Comparison):
         self.assertIn("did you mean `cut`", self.compare(QUESTION, "--set", "incidents.cuts.fifo=true", status=2).stderr)
 
     def test_a_pass_after_the_limit_is_late_and_not_absent(self):
+        self.flags = ("--no-hazards",)
         found = self.only(QUESTION + "goal: { require: { converged-after: 10s } }", "--sync", "none,anti-entropy")
         self.assertEqual((found["closest"], matrix(found)["anti-entropy"]), ("anti-entropy", ["next pass too late"] * 3))
 

@@ -86,7 +86,8 @@ def output(command, scenario, *words):
 
 def answer(scenario, *settings, seeds=6):
     words = [word for setting in settings for word in ("--set", setting)]
-    return json.loads(output("compare", scenario, *words, "--seeds", str(seeds), "--no-confirm", "--out", "json=-"))
+    return json.loads(output("compare", scenario, *words, "--seeds", str(seeds), "--no-confirm", "--no-reruns",
+                             "--out", "json=-"))
 
 
 def medians(document, metric):

@@ -46,7 +46,8 @@ class Answer {
     std::vector<std::string> words = command_of(file, instead);
     REQUIRE_MESSAGE(words.size() > 1, file << " says no command");
     CHECK(words[1] == kFolder + file);
-    words.insert(words.end(), {"--seeds", std::to_string(kSeeds), "--out", "json=-"});
+    words.insert(words.end(),
+                 {"--seeds", std::to_string(kSeeds), "--no-reruns", "--out", "json=-"});
     const Finished done = rejoin(words);
     INFO(done.err);
     REQUIRE(done.status == 0);
@@ -265,7 +266,7 @@ TEST_CASE("question production: hints beat a full copy after a short outage" *
       rejoin({"compare", kFolder + "production.yaml", "--sync", "rejoin-sync,hinted-handoff",
               "--set", "preload.keys=key-1..key-100000", "--set", "timeline.steady.workload.for=1m",
               "--set", "timeline.outage.workload.for=1m", "--set",
-              "timeline.repair.workload.for=1m", "--out", "json=-"});
+              "timeline.repair.workload.for=1m", "--no-reruns", "--out", "json=-"});
   REQUIRE_MESSAGE(done.status == 0, done.err);
   const json all = json::parse(done.out);
   CHECK(all.at("scale") == 2);
@@ -278,7 +279,7 @@ TEST_CASE("question production: hints beat a full copy after a short outage" *
 TEST_CASE("question large: trees fetch each changed key once, and a full copy fetches all" *
           doctest::test_suite("extended")) {
   const Finished done = rejoin({"compare", kFolder + "large.yaml", "--sync", "merkle,rejoin-sync",
-                                "--seeds", "1", "--out", "json=-"});
+                                "--seeds", "1", "--no-reruns", "--out", "json=-"});
   REQUIRE_MESSAGE(done.status == 0, done.err);
   const json all = json::parse(done.out);
   const auto metric = [&all](std::size_t strategy, const char* name) -> double {

@@ -38,7 +38,7 @@ def ranks(recommendation):
 
 
 class Comparison(Case):
-    flags = ("--no-hazards",)  # caveats.py tests the hazards
+    flags: tuple[str, ...] = ("--no-hazards", "--no-reruns")  # caveats.py and reasons.py test those
 
     def compare(self, text, *words, status=0):
         seeds = () if "--seeds" in words else ("--seeds", 6)
@@ -70,10 +70,11 @@ class Recommendations(Comparison):
         self.assertTrue(costs[0] <= best["low"] <= best["cost"] <= best["high"] <= costs[-1])
 
     def test_the_first_screen_says_where_the_winner_changes(self):
+        self.flags = ("--no-hazards",)
         lines = self.compare(QUESTION + LENGTHS).stdout.splitlines()
         self.assertEqual(lines[2], "Best by time until back: hints from 2s to 4s; copy at 40s.")
         self.assertLess(len(lines), 30)
-        self.assertIn("hints does not converge (hints are kept for 20s; the outage is 40s)", " ".join(" ".join(lines).split()))
+        self.assertIn("hints does not converge (sync.hinted-handoff.window=20s drops hints", " ".join(" ".join(lines).split()))
 
     def test_conditions_are_not_pooled(self):
         found = self.document(QUESTION + LENGTHS)["recommendations"]

@@ -168,6 +168,22 @@ candidates: { full: { cluster.system.settings.sync: all }, newer: { cluster.syst
             self.assertAlmostEqual(ledger["needed_data"], 20_000, delta=3000)
             self.assertAlmostEqual(ledger["needless_data"], 2000 * (values - 10), delta=4000)
 
+    def test_a_rerun_finds_the_setting_that_delays_a_recovery(self):
+        text = scenario("delay={delay} heartbeat=400 sync={sync}", *self.STEPS, settings={"sync": "all", "delay": "1"}, more="""
+candidates:
+  late: { cluster.system.settings.sync: all, cluster.system.settings.delay: 3 }
+  prompt: { cluster.system.settings.sync: newer, cluster.system.settings.delay: 1 }
+goal: { minimize: converged-after }
+""").replace("settle: 2s", "settle: 5s")
+        prompt, late = self.compared(0, text, "--no-hazards")["recommendations"][0]["candidates"]
+        for each, seconds in (prompt, 1), (late, 3):
+            time = each["time"]
+            self.assertIsNone(time["detection_ns"])
+            self.assertEqual(time["waiting_ns"] + time["transfer_ns"], each["cost"])
+            self.assertGreater(time["transfer_ns"], 0)
+            self.assertAlmostEqual(time["waiting_ns"], seconds * SECOND, delta=SECOND / 4)
+        self.assertRegex(late["cause"], "^detection and waiting take .*: cluster.system.settings.delay=3 holds it back$")
+
     def test_the_built_in_store_measures_what_its_repairs_send(self):
         for sync in "sync-manager", "full-sync":
             metrics = self.passing(f"""

@@ -8,7 +8,7 @@ import { segmented } from '../controls';
 import { h } from '../dom';
 import { Scope } from '../scope';
 import { curves } from './curves';
-import { daily_traffic, ledgers } from './daily_traffic';
+import { daily_traffic, ledgers, recovery_times } from './daily_traffic';
 import { figures } from './figures';
 import { growth } from './growth';
 import { decision_map } from './map';
@@ -45,6 +45,7 @@ export const comparison: Make<ComparisonData> = (data, store) => {
       verdict_head(data),
       question && recommendation(data, question),
       question && ledgers(question),
+      question && recovery_times(question),
       question && daily_traffic(question),
       question && costs?.element,
       question && assumptions(data, question),

@@ -1,4 +1,4 @@
-// Traffic as a stacked bar for each candidate: the ledger of its cost, and all traffic of a day.
+// A stacked bar for each candidate: the ledger of its cost, its recovery time, and a day of traffic.
 // All conditions share one scale. Parts cannot be stacked on a logarithmic one, so there the length
 // of a line gives the total, and a bar of full width its shares.
 
@@ -11,7 +11,7 @@ import { hue } from '../theme';
 interface Bar {
   name: string;
   disqualified: boolean;
-  parts: [name: string, bytes: number][];
+  parts: [name: string, size: number][];
   remark: string;
 }
 interface Group {
@@ -21,7 +21,9 @@ interface Group {
 
 const DAY_PARTS = ['client', 'replication', 'upkeep', 'repair'] as const;
 
-const bytes = (count: number): string => metric('total_day_bytes', count);
+const BYTES = 'total_day_bytes';
+const TIME = 'converged_after_ns';
+
 const total = (bar: Bar): number => bar.parts.reduce((sum, [, size]) => sum + size, 0);
 
 function swatch(part: number, width: string): HTMLElement {
@@ -31,15 +33,17 @@ function swatch(part: number, width: string): HTMLElement {
   return element;
 }
 
-function stacked_bar(bar: Bar, most: number, log: LogScale | null): HTMLElement {
+function stacked_bar(bar: Bar, most: number, log: LogScale | null, unit: string): HTMLElement {
   const whole = log ? total(bar) || 1 : most;
   const segments = bar.parts.map(([, size], i) => swatch(i, `${(100 * size) / whole}%`));
-  const parts = bar.parts.flatMap(([name, size]) => (size ? [`${name} ${bytes(size)}`] : []));
+  const parts = bar.parts.flatMap(([name, size]) =>
+    size ? [`${name} ${metric(unit, size)}`] : [],
+  );
   const mark = bar.disqualified ? h('span', { class: 'bad' }, ' × disqualified') : null;
   return h(
     'li',
     { class: bar.disqualified ? 'disqualified' : null },
-    h('span', {}, h('b', {}, bar.name), ` ${bytes(total(bar))}`, mark),
+    h('span', {}, h('b', {}, bar.name), ` ${metric(unit, total(bar))}`, mark),
     h(
       'div',
       { class: log ? 'with-log' : null, 'aria-hidden': 'true' },
@@ -50,12 +54,12 @@ function stacked_bar(bar: Bar, most: number, log: LogScale | null): HTMLElement 
   );
 }
 
-/** Null if no candidate's traffic was measured. */
-function chart(id: string, title: string, groups: Group[]): HTMLElement | null {
+/** Null if nothing was measured. `unit` is a metric with the unit of the bars. */
+function chart(id: string, title: string, groups: Group[], unit = BYTES): HTMLElement | null {
   const all = groups.flatMap(({ bars }) => bars);
   const most = Math.max(0, ...all.map(total));
   if (most === 0) return null;
-  const log = log_scale(all.map(total), 'total_day_bytes');
+  const log = log_scale(all.map(total), unit);
   const axis = (): HTMLElement | null =>
     log && h('div', { class: 'with-log' }, log.axis(), h('span', { class: 'sub' }, 'shares'));
   const keys = all[0].parts.flatMap(([name], i) =>
@@ -67,7 +71,7 @@ function chart(id: string, title: string, groups: Group[]): HTMLElement | null {
       {},
       condition && h('h3', {}, `With ${condition}`),
       axis(),
-      h('ol', {}, ...bars.map((bar) => stacked_bar(bar, most, log))),
+      h('ol', {}, ...bars.map((bar) => stacked_bar(bar, most, log, unit))),
     ),
   );
   return h(
@@ -86,7 +90,7 @@ export function daily_traffic({ traffic }: Question): HTMLElement | null {
       name: day.name,
       disqualified: day.disqualified,
       parts: DAY_PARTS.map((part) => [part, day[part]]),
-      remark: day.cross_zone === null ? '' : `; ${bytes(day.cross_zone)} between zones`,
+      remark: day.cross_zone === null ? '' : `; ${metric(BYTES, day.cross_zone)} between zones`,
     })),
   }));
   return chart('daily', 'Traffic for a day', groups);
@@ -105,4 +109,27 @@ export function ledgers({ ranking, ledger_title }: Question): HTMLElement | null
       })),
   }));
   return chart('ledger', ledger_title, groups);
+}
+
+export function recovery_times({
+  ranking,
+  time_title,
+  time_caveats,
+}: Question): HTMLElement | null {
+  const groups = ranking.map(({ condition, candidates }) => ({
+    condition: Object.values(condition).join('/'),
+    bars: candidates.flatMap(({ name, rank, time }): Bar[] => {
+      if (!time) return [];
+      const parts: Bar['parts'] = [
+        ['detection', time.detection_ns ?? 0],
+        ['waiting', time.waiting_ns],
+        ['transfer', time.transfer_ns],
+      ];
+      const remark = time.detection_ns === null ? '; detection is unknown' : '';
+      return [{ name, disqualified: rank === 'disqualified', parts, remark }];
+    }),
+  }));
+  const element = chart('recovery', time_title ?? '', groups, TIME);
+  element?.append(...(time_caveats ?? []).map((each) => h('p', { class: 'sub' }, each)));
+  return element;
 }

@@ -8,8 +8,10 @@
 
 #include "model/capabilities.hpp"
 #include "model/params.hpp"
+#include "model/records/metrics.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
+#include "reports/comparison/reruns.hpp"
 #include "sim/explore/compare/qualification.hpp"
 #include "sim/explore/compare/race.hpp"
 #include "sim/explore/compare/ranking.hpp"
@@ -104,22 +106,30 @@ class Search {
 
   BottleneckSearch run(bool are_runs_long) {
     const std::vector<Recommendation>& conditions = record_.recommendations.conditions;
+    std::vector<std::pair<std::size_t, const RankedCandidate*>> losers;
+    for (std::size_t condition = 0; condition < conditions.size(); ++condition) {
+      for (const RankedCandidate& each : conditions[condition].candidates) {
+        if (each.defeat) losers.emplace_back(condition, &each);
+      }
+    }
+    // A failure without a cause comes first, and then those that are closest to a win.
+    std::ranges::stable_sort(losers, {}, [&](const auto& each) {
+      const RankedCandidate& loser = *each.second;
+      const bool lacks_cause =
+          is_failure(*loser.defeat) && reports::witness_of(record_, loser).why.empty();
+      return std::pair(!lacks_cause, &loser - conditions[each.first].candidates.data());
+    });
     std::size_t examined = 0;
-    // Those that are closest to a win come first, whatever their condition.
-    for (std::size_t place = 0; !conditions.empty() && place < conditions[0].candidates.size();
-         ++place) {
-      for (std::size_t condition = 0; condition < conditions.size(); ++condition) {
-        const RankedCandidate& candidate = conditions[condition].candidates[place];
-        std::vector<Inquiry> inquiries = inquiries_of(conditions[condition], candidate);
-        std::erase_if(inquiries, [this](const Inquiry& each) { return levers_of(each).empty(); });
-        if (inquiries.empty()) continue;
-        const bool is_slow = are_runs_long || !candidate_is_built_in(candidate);
-        if (examined >= (is_slow ? kSlowRerunCandidatesMax : kRerunCandidatesMax)) {
-          ++found_.skipped_candidates;
-        } else {
-          ++examined;
-          examine(condition, candidate, inquiries);
-        }
+    for (const auto& [condition, candidate] : losers) {
+      std::vector<Inquiry> inquiries = inquiries_of(conditions[condition], *candidate);
+      std::erase_if(inquiries, [this](const Inquiry& each) { return levers_of(each).empty(); });
+      if (inquiries.empty()) continue;
+      const bool is_slow = are_runs_long || !candidate_is_built_in(*candidate);
+      if (examined >= (is_slow ? kSlowRerunCandidatesMax : kRerunCandidatesMax)) {
+        ++found_.skipped_candidates;
+      } else {
+        ++examined;
+        examine(condition, *candidate, inquiries);
       }
     }
     found_.runs = used_.size();
@@ -297,7 +307,7 @@ class Search {
       next.run = chosen.front().run;
       if (!is_proven) {
         Bottleneck& last = next.found.back();
-        std::tie(last.metric, last.invariant) = std::pair("harmed_keys", "");
+        std::tie(last.metric, last.invariant) = std::pair(reports::kHarmedKeys, "");
         std::tie(last.before, last.after) = std::pair(harm, harm_in(*next.run));
         continue;
       }
@@ -364,6 +374,13 @@ class Search {
     return out;
   }
 
+  [[nodiscard]] bool is_hopeless(const RankedCandidate& result, const RankedCandidate* best) const {
+    if (result.rank != CandidateRank::beaten) return result.rank == CandidateRank::disqualified;
+    // Times vary too much between seeds to judge by one.
+    return !goal_.maximizes && unit_of(goal_.minimize) == MetricUnit::bytes &&
+           result.cost.value_or(0) / 2 > best->cost.value_or(0);
+  }
+
   // Step 3.
   void rematch(std::size_t condition, const RankedCandidate& candidate, const Changes& changes,
                std::uint64_t seeds) {
@@ -378,7 +395,7 @@ class Search {
         if (task.strategy == result.strategy && task.cell == result.cell)
           wanted = std::clamp(task.seed - record_.first_seed + 1, wanted, most);
       }
-      if (wanted == seeds || result.rank == CandidateRank::disqualified) {
+      if (wanted == seeds || is_hopeless(result, ranking.best())) {
         found_.rematches.push_back({condition, changes, result, ranking.winners()});
         return;
       }

@@ -196,8 +196,13 @@ class Proposals {
                                            "topology", "disk",    "host",  "preload"};
     for (const CitedSetting& each : run_.cited_settings) {
       const std::string section = each.path.substr(0, each.path.find('.'));
+      const auto is_more_precise = [](const Lever& lever) {
+        return lever.changes.front().path == "tombstones.grace";
+      };
+      if (section == "tombstones" && std::ranges::any_of(out_, is_more_precise)) continue;
       if (each.alternatives.empty() || std::ranges::count(kGiven, section) != 0) continue;
-      add({{{each.path, each.value, each.alternatives.front()}}, "leads to the failure"});
+      add({{{each.path, each.value, each.alternatives.front()}},
+           each.value.empty() ? "the failure ends with" : "leads to the failure"});
     }
     const bool is_late = shortfall_.defeat.kind == Defeat::Kind::never &&
                          reports::is_repair_time(shortfall_.defeat.subject);
@@ -220,8 +225,8 @@ class Proposals {
     for (const Plugin& each : plugins_) {
       const Setting period = each["period"];
       if (!has_leader_ && (is_daily || Duration(period.amount()) < run_.length))
-        raise(period, 10, "makes frequent passes", any);
-      raise(each["poll"], 10, "makes frequent polls", any);
+        raise(period, 10, "makes it pay for a pass that often", any);
+      raise(each["poll"], 10, "makes it pay for a poll that often", any);
     }
   }
 
@@ -364,7 +369,8 @@ std::vector<Lever> levers_from_winner(const ComparisonRecord& record, std::size_
   std::vector<Lever> out;
   for (const auto& [path, value] : record.candidate_settings[winner]) {
     if (const std::string own = value_in(strategy, path); own != value)
-      out.push_back({{{path, own, value}}, "holds it back"});
+      out.push_back(
+          {{{path, own, value}}, own.empty() ? "it lacks the winner's" : "holds it back"});
   }
   const auto is_only_here = [&](const CandidateSetting& each) {
     return value_in(winner, each.path).empty();

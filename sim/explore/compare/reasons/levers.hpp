@@ -17,7 +17,7 @@ struct Lever {
   enum Parts : std::uint8_t { detection = 1, waiting = 2, transfer = 4, any = 7 };
 
   std::vector<SettingChange> changes;  // as in Bottleneck
-  std::string effect;
+  std::string effect;    // If the present value is not known, it is a clause before the new one.
   unsigned parts = any;  // in which a shorter time must show
   bool is_about_passes = false;
 };
