@@ -220,7 +220,7 @@ class Cases(Confirming):
         death, removal = {"at": "10s", "crash": "node-3"}, {"membership.remove-after": "1s"}
         usual = time(removal, death)
         for settings, expected in ({"membership.remove-after": "21s"}, (20, 0, 0)), ({"cluster.rebalance-delay": "7s"}, (0, 7, 0)):
-            for before, after, more in zip(usual, time(removal | settings, death), expected):
+            for before, after, more in zip(usual, time(removal | settings, death), expected, strict=True):
                 self.assertAlmostEqual(after - before, more, delta=1.5, msg=settings)
         self.assertAlmostEqual(time({"fetch.throttle": "100KiB"}, self.CRASH)[2], 10, delta=1.5)
         late = {"sync": "merkle", "sync.merkle.on-return": False, "sync.merkle.period": "1m", "fetch.pass-at": "65s"}

@@ -200,6 +200,8 @@ class Proposals {
         return lever.changes.front().path == "tombstones.grace";
       };
       if (section == "tombstones" && std::ranges::any_of(out_, is_more_precise)) continue;
+      // A new period has to fit the run and the goal, so pass_sooner chooses it.
+      if (section == "sync" && each.path.ends_with(".period")) continue;
       if (each.alternatives.empty() || std::ranges::count(kGiven, section) != 0) continue;
       add({{{each.path, each.value, each.alternatives.front()}},
            each.value.empty() ? "the failure ends with" : "leads to the failure"});
