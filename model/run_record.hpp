@@ -26,7 +26,7 @@
 namespace rejoin {
 
 struct MeasuredTable;  // model/measurement.hpp
-struct Stall;          // model/records/stall.hpp
+struct Stall;          // model/records/stall/stall.hpp
 struct ValueTrace;     // model/records/value_trace.hpp
 
 enum class Verdict : std::uint8_t {
@@ -126,6 +126,8 @@ struct FaultRecord {
 
 // A time in which a node that had run was down.
 struct Outage {
+  static constexpr const char* kDiskWasFull = "its disk was full";  // a value of `halt`
+
   NodeId node;
   MonotonicTime from{};
   MonotonicTime until = kForever;

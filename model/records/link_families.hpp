@@ -57,7 +57,7 @@ enum class InForce : std::uint8_t { at_write, at_time, afterwards };
 enum class LastChange : std::uint8_t { key, log, none };
 enum class Held : std::uint8_t { guaranteed, nothing_to_check, not_provoked };
 
-enum class Stall : std::uint8_t;  // stall.hpp
+enum class Stall : std::uint8_t;  // stall/stall.hpp
 
 }  // namespace how
 

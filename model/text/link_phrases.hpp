@@ -1,4 +1,4 @@
-// The wording of each kind of link. Only cause_text.cpp reads the patterns.
+// The wording of each kind of link.
 //
 // In a pattern, `{hosts}` is a placeholder, `{was/were}` agrees with the number of hosts, and
 // `{voter%voters}` agrees with the count. A part in square brackets is left out if one of its

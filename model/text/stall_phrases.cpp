@@ -48,7 +48,7 @@ constexpr LinkPhrase kAll[] = {
      "a process on {hosts} had used all {count} of its file descriptors (RLIMIT_NOFILE): {quote} "
      "at {at}"},
     {Kind::out_of_memory, "out-of-memory",
-     "{hosts} ran out of memory at {at}[ ({settings})][: it logged \"{quote}\"]"},
+     "{hosts} reached its limit of memory at {at}[ ({settings})][: it logged \"{quote}\"]"},
     {Kind::busy_loop, "busy-loop",
      "on {hosts}, {name} made no system call after {at}, and computed until it counted as hung[ "
      "({settings})][. It had not replied to the request that it read at {quote}]"},

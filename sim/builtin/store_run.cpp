@@ -19,7 +19,7 @@
 #include "sim/builtin/settings/audits.hpp"
 #include "sim/builtin/store_machines.hpp"
 #include "sim/system/cluster.hpp"
-#include "sim/system/copy_source.hpp"
+#include "sim/system/value_source.hpp"
 
 namespace rejoin::sim {
 
@@ -28,7 +28,7 @@ namespace {
 // Of a cluster of any size: enough that some are up, few enough that nobody asks a thousand.
 constexpr std::size_t kSeedsMax = 16;
 
-class StoreRun final : public RunningSystem, public CopySource {
+class StoreRun final : public RunningSystem, public ValueSource {
  public:
   explicit StoreRun(const RunPorts& run)
       : RunningSystem(run),

@@ -5,6 +5,7 @@
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
 #include "model/system.hpp"
+#include "sim/run/causes/stall/stall.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/verdict/verdict.hpp"
@@ -19,7 +20,9 @@ namespace rejoin::sim {
   if (setup_may_fail && record.reason.code == kSetupFailed) return record;
 #ifdef __cpp_exceptions  // the playground has none, and runs no external programs
   if (const Violation* const wrong = input_error_of(record)) {
-    throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") + wrong->says);
+    const std::string why = why::setup_cause(schedule, record);
+    throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") + wrong->says +
+                     (why.empty() ? "" : "\nWhy: " + why + '.'));
   }
 #endif
   return record;

@@ -242,15 +242,15 @@ bool is_cured(const RunRecord& original, const RunRecord& rerun, bool has_other_
 std::optional<reports::SuggestedCure> find_cure(const Selection& selection,
                                                 const Schedule& schedule, const RunRecord& record) {
   if (record.verdict == Verdict::pass && record.violations.empty()) return std::nullopt;
+  if (cures::work_of(schedule, record) > cures::kWorkPerRerunMax) return std::nullopt;
   // The events of an external system say nothing about the cost of its run.
-  if (!record.system.empty() || cures::work_of(schedule, record) > cures::kWorkPerRerunMax)
-    return std::nullopt;
+  const std::size_t reruns_max = record.system.empty() ? cures::kRerunsMax : 2;
   const std::uint64_t events_max = std::max(cures::kEventsPerRerunMin, 2 * record.events);
   std::optional<reports::SuggestedCure> unfinished;
   std::set<std::string> tried;
   std::uint64_t work = 0;
   for (cures::Change& change : cures::candidates(schedule, record)) {
-    if (tried.size() == cures::kRerunsMax || work >= cures::kWorkMax) break;
+    if (tried.size() == reruns_max || work >= cures::kWorkMax) break;
     auto rerun = cures::prepare(selection, change, record);
     if (!rerun && (!change.sync.empty() || selection.sync)) {
       // The mechanism may need versions that the file lacks.

@@ -118,6 +118,7 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   [[nodiscard]] virtual bool is_ready() const = 0;
   virtual void ask(const SystemRequest& request) = 0;  // when it is ready
   virtual void refuse(const SystemRequest& request) {  // when it is not
+    note_trouble(request.id, Stall::Failed::How::no_server, "the node was not ready");
     machine_.answer(request, {.result = ResultKind::unavailable});
   }
   virtual void on_own_timer() {}

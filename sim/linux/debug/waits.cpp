@@ -181,7 +181,16 @@ void describe_wait(Linux& os, const GuestThread& thread, ThreadWait& out) {
     out.what = For::signal_to_continue;
     return;
   }
-  if (thread.state == GuestThread::State::ready || thread.scheduling.is_napping) return;
+  if (thread.scheduling.is_stalled) {
+    out.what = For::other;
+    out.call = "a stall that the simulator had injected";
+    out.has_timeout = true;
+    return;
+  }
+  // A thread that has been woken is still in its call until it runs again.
+  const bool is_in_call =
+      thread.state != GuestThread::State::ready || (thread.has_call && thread.is_again);
+  if (!is_in_call || thread.scheduling.is_napping) return;
   out.has_timeout = thread.deadline != kNever;
   out.what = For::other;
   const auto file = first_file(thread);

@@ -109,6 +109,7 @@ void Linux::stall(GuestThread& thread, Nanoseconds length, std::int64_t& instruc
     }
   }
   nap(thread, length);
+  thread.scheduling.is_stalled = true;
   nappers_.pop_back();  // input does not end a stall
 }
 

@@ -226,7 +226,7 @@ void Linux::nap(GuestThread& thread, Nanoseconds length) {
 
 void Linux::end_nap(GuestThread& thread) {
   ThreadScheduling& state = thread.scheduling;
-  state.is_napping = thread.is_again = thread.is_interrupted = false;
+  state.is_napping = state.is_stalled = thread.is_again = thread.is_interrupted = false;
   // As far as the program can tell, it was running. A pause of the machine does not count.
   const Nanoseconds length = std::min(now() - state.nap_began, state.nap_length);
   if (!state.footprint.lines.empty()) state.spun += length;

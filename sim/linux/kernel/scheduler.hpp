@@ -12,6 +12,7 @@ struct ThreadScheduling {
 
   // A nap is a wait between two instructions of the thread, not within a system call.
   bool is_napping = false;
+  bool is_stalled = false;  // a fault has imposed this nap
   Nanoseconds nap_began = 0;
   Nanoseconds nap_length = 0;
   Footprint footprint{};  // of a spinning thread: only a change of this memory is news to it

@@ -4,7 +4,6 @@
 
 #include "sim/faults/fault.hpp"
 #include "sim/run/causes/analyses.hpp"
-#include "sim/run/observers/outages.hpp"
 
 namespace rejoin::sim::why {
 
@@ -151,7 +150,7 @@ class OriginSearch {
 
   [[nodiscard]] Links full_disk() const {
     const std::uint64_t capacity = run_.schedule.disk.capacity_bytes;
-    if (link_.quote != kDiskWasFull || capacity == 0 || !link_.steps.empty()) return {};
+    if (link_.quote != Outage::kDiskWasFull || capacity == 0 || !link_.steps.empty()) return {};
     CauseLink out{.kind = Kind::disk_filled,
                   .hosts = link_.hosts,
                   .at = at_,

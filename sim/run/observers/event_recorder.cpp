@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "sim/run/observers/event_rows.hpp"
-#include "sim/system/copy_source.hpp"
 #include "sim/system/running_system.hpp"
+#include "sim/system/value_source.hpp"
 
 namespace rejoin::sim {
 
@@ -12,7 +12,7 @@ EventRecorder::EventRecorder(const RunView& run, RunEvents& events, bool message
     : events_(events),
       messages_(messages),
       world_(run.world),
-      times_(run.world, ReplicaTimes::kSpansMax, dynamic_cast<const CopySource*>(run.running)),
+      times_(run.world, ReplicaTimes::kSpansMax, dynamic_cast<const ValueSource*>(run.running)),
       cluster_(run, events),
       rows_(std::make_unique<EventRows>(run, events)) {}
 

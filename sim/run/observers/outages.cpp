@@ -55,7 +55,7 @@ void OutageRecorder::after_fact(MonotonicTime at, const FactSource& source, cons
          .halt = halt == nullptr ? "" : halt->reason,
          .lost_files = std::exchange(harmed_[node], {})});
     if (halt != nullptr && halt->code == HaltCode::disk_failed && is_full(node))
-      record_.outages.back().halt = kDiskWasFull;
+      record_.outages.back().halt = Outage::kDiskWasFull;
   } else if (latest_.contains(node)) {
     Outage& outage = record_.outages[latest_.at(node)];
     outage.until = std::min(outage.until, at);

@@ -6,9 +6,6 @@
 
 namespace rejoin::sim {
 
-// Outage::halt of a node whose disk had no room left.
-inline constexpr const char* kDiskWasFull = "its disk was full";
-
 class OutageRecorder final : public RunObserver {
  public:
   explicit OutageRecorder(RunRecord& record) : record_(record) {}

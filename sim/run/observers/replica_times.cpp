@@ -5,7 +5,7 @@
 #include <tuple>
 #include <variant>
 
-#include "sim/system/copy_source.hpp"
+#include "sim/system/value_source.hpp"
 
 namespace rejoin::sim {
 
@@ -42,7 +42,7 @@ bool holds_the_same(const RunEvents::Held& a, const RunEvents::Held& b) {
 
 }  // namespace
 
-ReplicaTimes::ReplicaTimes(const World& world, std::size_t spans_max, const CopySource* copies)
+ReplicaTimes::ReplicaTimes(const World& world, std::size_t spans_max, const ValueSource* copies)
     : world_(world), spans_max_(spans_max), copies_(copies), behind_(world) {
   for (const auto& [id, node] : world.nodes()) {
     spans_.emplace_back();

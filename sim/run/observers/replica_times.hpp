@@ -26,7 +26,7 @@
 
 namespace rejoin::sim {
 
-class CopySource;  // sim/system/copy_source.hpp
+class ValueSource;  // sim/system/value_source.hpp
 
 class ReplicaTimes {
  public:
@@ -34,7 +34,7 @@ class ReplicaTimes {
 
   // `copies` is null if the system cannot show its values.
   explicit ReplicaTimes(const World& world, std::size_t spans_max = kSpansMax,
-                        const CopySource* copies = nullptr);
+                        const ValueSource* copies = nullptr);
 
   // After the world has absorbed the fact.
   void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact);
@@ -83,7 +83,7 @@ class ReplicaTimes {
 
   const World& world_;
   std::size_t spans_max_;
-  const CopySource* copies_;
+  const ValueSource* copies_;
   std::vector<std::vector<RunEvents::NodeSpan>> spans_;
   std::vector<std::size_t> join_at_;  // by node: how many spans are too many
   std::uint64_t joined_ = 0;

@@ -30,6 +30,11 @@ void add_surroundings(const Case& run, const Trouble& trouble, Nodes involved, L
   append(out, fault_links(run, trouble, involved, out));
 }
 
+// A limit that was last reached well before the trouble began may or may not have led to it.
+bool is_decisive(const Links& limit, const Trouble& trouble) {
+  return !limit.empty() && limit.front().until.value_or(kForever) >= trouble.since - 1s;
+}
+
 // The trouble of one node, whose requests are not the subject.
 Trouble trouble_of(const Stall& stall, NodeId node, MonotonicTime since, MonotonicTime until) {
   std::optional<MonotonicTime> healthy = last_success(stall, {node}, since);
@@ -63,7 +68,7 @@ Links of_unready(const Case& run, NodeId node, const MachinePicture& picture) {
     reason = tree({.kind = Said::obstacle, .quote = "`ready` failed: " + picture.probe});
   }
   Links out = tree(head, reason);
-  if (Links limit = limit_links(run, trouble); !limit.empty()) {
+  if (Links limit = limit_links(run, trouble); is_decisive(limit, trouble)) {
     append(limit, out);
     return limit;
   }
@@ -222,10 +227,13 @@ Links of_streak(const Case& run, const Streak& streak) {
   const Stall& stall = *run.record.stall;
   const Trouble& trouble = streak.trouble;
   if (Links absence = of_absence(run, streak); !absence.empty()) return absence;
-  Links out = limit_links(run, trouble);
-  const bool has_limit = !out.empty();
-  append(out, streak_links(stall, streak));
-  if (has_limit) return out;
+  Links limit = limit_links(run, trouble);
+  Links out = streak_links(stall, streak);
+  if (is_decisive(limit, trouble)) {
+    append(limit, out);
+    return limit;
+  }
+  append(out, limit);
   append(out, error_links(run, trouble));
   Nodes involved;
   const Stall::Failed& last = *streak.last.failed;

@@ -121,11 +121,19 @@ std::optional<Try> typical_try(const Stall& stall, const std::vector<const Opera
 }
 
 std::optional<Try> lasting_try(const Stall& stall, NodeId node, MonotonicTime symptom) {
+  // An old failure says nothing about a cluster that has served such requests since.
+  const auto is_outdated = [&](const Stall::Failed& failed) {
+    constexpr Duration kRecent = 10s;
+    return node.is_none() && symptom - failed.ended > kRecent &&
+           std::ranges::any_of(stall.nodes, [&](const auto& other) {
+             return streaks::served(other.second, failed.use).any_within(failed.ended, symptom);
+           });
+  };
   std::vector<Try> tries;
   for (const auto& [id, each] : stall.nodes) {
     if (!node.is_none() && id != node) continue;
     for (const Stall::Failed& failed : each.failed) {
-      if (failed.ended <= symptom &&
+      if (failed.ended <= symptom && !is_outdated(failed) &&
           !streaks::served(each, failed.use).any_within(failed.arrived, symptom))
         tries.push_back({id, &failed});
     }

@@ -149,6 +149,7 @@ Links limit_links(const Case& run, const Trouble& trouble) {
   CauseLink out{.kind = Said::out_of_descriptors,
                 .hosts = {host_of(trouble.focus)},
                 .at = first.at,
+                .until = first.error->times.last_until(trouble.until),
                 .count = first.error->limit,
                 .quote = call_text(*first.error)};
   if (first.error->kind == Error::Kind::descriptors) return tree(out);

@@ -44,7 +44,7 @@ class Routine {
                          served.first_from(each.arrived).value_or(kForever));
       }
     }
-    std::ranges::sort(all);
+    std::ranges::stable_sort(all);
     for (const auto& [from, until] : all) {
       if (troubled_.empty() || from > troubled_.back().second) troubled_.emplace_back(from, until);
       troubled_.back().second = std::max(troubled_.back().second, until);
@@ -175,7 +175,7 @@ Links log_links(const RunRecord& record, const Trouble& trouble, const Nodes& in
   }
   const std::size_t omitted = all.size() - std::min(all.size(), kLinesMax);
   all.resize(all.size() - omitted);
-  std::ranges::sort(all, std::less(), &Repeated::first);
+  std::ranges::stable_sort(all, std::less(), &Repeated::first);
   std::vector<std::string> quotes = texts_of(all, quotation);
   if (omitted != 0) quotes.push_back(count_text(omitted, "other complaint"));
   const bool is_proven = routine.has_healthy_time() && !stall.log_gap;

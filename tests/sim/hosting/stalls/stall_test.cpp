@@ -146,7 +146,7 @@ TEST_CASE("a limit of the machine comes first, with its setting" *
   CHECK(!disk.cause.links.front().settings.at(0).alternatives.empty());
   Stalled({.bug = "descriptors"}).check("^a process on node-1 had used all 16 .*EMFILE");
   const Stalled memory({.bug = "memory", .system = ", memory: 128MiB"});
-  memory.check("^node-1 ran out of memory .*`cluster.system.memory` is 128MiB");
+  memory.check("^node-1 reached its limit of memory .*`cluster.system.memory` is 128MiB");
   CHECK(!memory.cause.links.front().settings.at(0).alternatives.empty());
 }
 

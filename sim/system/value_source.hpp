@@ -1,4 +1,4 @@
-// A running system that also derives from CopySource lets the pictures of a run show its values.
+// A running system that also derives from ValueSource lets the pictures of a run show its values.
 #pragma once
 
 #include <optional>
@@ -9,9 +9,9 @@
 
 namespace rejoin::sim {
 
-class CopySource {
+class ValueSource {
  public:
-  virtual ~CopySource() = default;
+  virtual ~ValueSource() = default;
 
   // Returns the values that a direct read would give a client now, without any effect on the run.
   // There are none for NOT FOUND. The result is absent if the node is down or still starting.
