@@ -78,9 +78,11 @@ class Builder {
     }
     for (const WriteLoss& loss : write_losses(cause_)) add(loss.at, "lost", loss.text);
     if (violation_ != nullptr) add_evidence();
-    if (why::is_of_rule(failure_)) add_raft_facts();
+    add_raft_facts();
+    const bool is_of_protocol = why::is_of_rule(failure_) ||
+                                (violation_ != nullptr && cited_group(*violation_).has_value());
     const bool has_killed_process = failure_.event > run_.events.size();
-    if (has_killed_process || (why::is_of_rule(failure_) && failure_.event < run_.record.events))
+    if (has_killed_process || (is_of_protocol && failure_.event < run_.record.events))
       add_messages_before(failure_.event - (has_killed_process ? 1 : 0));
 
     std::ranges::stable_sort(out_.links, {}, [](const Explanation::Link& each) {
