@@ -124,7 +124,7 @@ struct ComparedRun {
   bool has_collected_tombstones = false;
   RequestLedger requests{};
   std::map<std::string, WorstPhase> worst_phase{};  // by metric; only those of the goal
-  std::string hazard{};  // If the run is that of a hazard, this describes it: `a fast clock`.
+  HazardRun hazard{};
   std::int64_t rate_percent = 100;  // that its slowest workload reached, if one missed its `rate`
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
   REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,

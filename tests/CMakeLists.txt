@@ -169,6 +169,10 @@ rejoin_test("e2e/released: files of the last release still open, and its failure
   TARGETS rejoin rejoin_test_released PACKAGES git
   COMMAND env REJOIN_TEST_RELEASED=$<TARGET_FILE:rejoin_test_released>
           python3 -B ${here}/e2e/released/released.py ${rejoin})
+rejoin_test("e2e/compare: the risk of a winner" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/risks.py ${rejoin} BuiltIn)
+rejoin_test("e2e/compare: risks, remedies and the search of external winners" TIER extended
+  TARGETS rejoin COMMAND python3 -B ${here}/e2e/compare/risks.py ${rejoin} BuiltInVariants External)
 foreach(subject racing whole_cost calculated)
   rejoin_test("e2e/compare: ${subject}" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})

@@ -179,16 +179,6 @@ std::string defeat_evidence(const ComparisonRecord& record, const RankedCandidat
   return run.end == RunEnd::whole ? run.why : run.says;
 }
 
-std::string lasting_harm(const ComparedRun& run) {
-  if (run.end == RunEnd::died) return run.says;
-  if (defeats::only_deletes_are_undone(run)) return "deleted keys return";
-  if (const std::int64_t lost = metric_of(run, "lost_writes").value_or(0); lost != 0)
-    return counted(static_cast<std::uint64_t>(lost), "write") + " lost";
-  if (const std::int64_t keys = run.details.unrepaired_keys; keys != 0)
-    return counted(static_cast<std::uint64_t>(keys), "key") + " never repaired";
-  return run.broken.empty() ? "" : "violates " + run.broken.front().invariant;
-}
-
 std::string harm_words(const ComparisonRecord& record, const RankedCandidate& result) {
   if (!result.defeat) {
     const auto runs = runs_of(record, result.strategy, result.cell);

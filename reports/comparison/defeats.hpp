@@ -19,7 +19,5 @@ namespace rejoin::reports {
                                           const RankedCandidate& candidate);
 // A cell of the matrix: `ok`, or the harm in a few words, such as `50 keys never repaired`.
 [[nodiscard]] std::string harm_words(const ComparisonRecord& record, const RankedCandidate& result);
-// Returns what a run lost, left unrepaired or violated, or an empty string if it did no harm.
-[[nodiscard]] std::string lasting_harm(const ComparedRun& run);
 
 }  // namespace rejoin::reports

@@ -8,7 +8,9 @@
 #include "model/records/metrics.hpp"
 #include "reports/comparison/advice/advice.hpp"
 #include "reports/comparison/advice/caveats.hpp"
+#include "reports/comparison/advice/caveats_json.hpp"
 #include "reports/comparison/advice/limits.hpp"
+#include "reports/comparison/advice/risk.hpp"
 #include "reports/comparison/advice/settings.hpp"
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/candidate.hpp"
@@ -328,39 +330,13 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
         {"condition", std::move(condition)},
         {"best", name(each.best())},
         {"winners", each.winners()},
+        {"risk", or_null(risk_in(record, static_cast<std::size_t>(&each - all.conditions.data())))},
         {"closest",
          name(each.best() != nullptr || all.incidents.empty() ? nullptr : each.candidates.data())},
         {"runner_up", name(each.runner_up())},
         {"candidates", array_of(each.candidates,
                                 [&](const RankedCandidate& one) { return candidate(each, one); })}};
   });
-}
-
-Json attacked_json(const ComparisonRecord& record, const AttackedCandidate& candidate) {
-  const auto result = [&](const HazardResult& each) {
-    return Json{{"hazard", each.name},
-                {"outcome", outcome_name(each.outcome)},
-                {"detail", each.detail},
-                {"command", hazard_command(record, candidate, each)}};
-  };
-  return {{"name", candidate.name}, {"results", array_of(candidate.results, result)}};
-}
-
-Json caveats_json(const ComparisonRecord& record) {
-  const auto attack = [&record](const Attack& each) {
-    return Json{
-        {"recommendation", each.condition},
-        {"winner", attacked_json(record, each.winner)},
-        {"alternative", each.alternative ? attacked_json(record, *each.alternative) : Json()}};
-  };
-  Json out = {{"hazards", array_of(record.caveats.attacks, attack)},
-              {"break_even", Json()},
-              {"need_tombstones", Json::object()}};
-  if (const std::optional<BreakEven>& size = record.caveats.break_even)
-    out["break_even"] = {{"candidate", size->candidate}, {"added_keys", size->added_keys}};
-  for (const auto& [incident, names] : record.caveats.tombstones)
-    out["need_tombstones"][incident] = names;
-  return out;
 }
 
 // For each condition, the parts of each candidate's daily traffic.
@@ -386,7 +362,7 @@ Json page_traffic(const ComparisonRecord& record) {
 Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
   const Recommendations& all = record.recommendations;
   if (!record.goal.is_asked) return {};
-  const Table table = advice_table(record.goal, all);
+  const Table table = advice_table(record);
   const Table candidates = candidates_table(record, analysis, all.conditions);
   const auto texts = [](const std::vector<Cell>& row) { return array_of(row, &Cell::text); };
   std::vector<std::vector<std::size_t>> disqualified(record.strategies.size());
@@ -402,9 +378,12 @@ Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
   if (std::string caveat = ledger_caveat(record); !caveat.empty())
     warnings.push_back(std::move(caveat));
   std::vector<std::string> reasons = settings_sentences(record);
-  for (const auto& more : {loser_sentences(record), rematch_sentences(record),
-                           hazard_sentences(record), assumption_sentences(record)})
+  for (const auto& more :
+       {loser_sentences(record), rematch_sentences(record), hazard_sentences(record),
+        shared_hazard_sentences(record), assumption_sentences(record)})
     reasons.insert(reasons.end(), more.begin(), more.end());
+  for (const NextCommand& each : risk_commands(record))
+    reasons.push_back(each.purpose + " Run: " + each.command);
   return {{"goal", goal_sentence(record.goal)},
           {"answer", advice_sentence(record)},
           {"heads", array_of(table.columns, &Table::Column::title)},
@@ -482,7 +461,7 @@ std::string comparison_json(const ComparisonRecord& record, const Analysis& anal
                    {"skipped_candidates", record.reruns.skipped_candidates}};
   out["unmeasured"] = unmeasured_sentences(record);
   out["recommendations"] = docs::recommendations_json(record, all);
-  out["caveats"] = docs::caveats_json(record);
+  out["caveats"] = caveats_json(record);
   return report_json(std::move(out), 1);
 }
 

@@ -1,4 +1,5 @@
 // A comparison as GitHub Flavored Markdown, for a pull request.
+#include "reports/comparison/advice/caveats.hpp"
 #include "reports/comparison/omissions.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/markup.hpp"
@@ -40,7 +41,11 @@ std::string comparison_markdown(const ComparisonRecord& record, const Analysis& 
     if (!table.rows.empty()) out += comparison_markdown_table(table);
     for (const Cell& note : notes) out += "\n" + markdown_cell(note.text) + "\n";
   }
-  return out + "\n" + markdown_block(compare_command(record));
+  out += "\n" + markdown_block(compare_command(record));
+  if (!record.goal.is_asked) return out;
+  for (const NextCommand& each : risk_commands(record))
+    out += "\n" + markdown_cell(each.purpose) + "\n\n" + markdown_block(each.command);
+  return out;
 }
 
 }  // namespace rejoin::reports

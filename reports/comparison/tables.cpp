@@ -104,7 +104,7 @@ struct ComparisonSections {
       add("Incidents", matrix_table(record));
       note(matrix_caption(record));
     }
-    add("Recommendation", advice_table(record.goal, all));
+    add("Recommendation", advice_table(record));
     note(goal_sentence(record.goal), Paint::plain);
     note(advice_sentence(record), Paint::strong);
     for (std::string& sentence : settings_sentences(record))
@@ -115,7 +115,8 @@ struct ComparisonSections {
     for (std::string& sentence : why_sentences(record, /*once=*/false))
       note(std::move(sentence), Paint::plain);
     warn(advice_warnings(record));
-    for (const auto& sentences : {hazard_sentences(record), assumption_sentences(record)}) {
+    for (const auto& sentences : {hazard_sentences(record), shared_hazard_sentences(record),
+                                  assumption_sentences(record)}) {
       for (const std::string& sentence : sentences) note(sentence, Paint::plain);
     }
     if (!record.caveats.attacks.empty()) add("Hazards", hazards_table(record));

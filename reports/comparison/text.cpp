@@ -45,7 +45,7 @@ class ComparisonText {
       for (const Cell& note : notes) page_.paragraph(note.text, 2, 2, note.paint);
     }
     std::vector<NextCommand> next = reproductions();
-    add_hazard_command(next);
+    for (NextCommand& each : risk_commands(record_)) next.push_back(std::move(each));
     next.push_back({compare_command(record_) + " --out html --out markdown",
                     "Write an HTML report, and a table for a pull request."});
     put_next(page_, next);
@@ -69,6 +69,10 @@ class ComparisonText {
     }
     page_.blank();
     warnings();
+    // The harm of a built-in winner is clear from its hazard, but that of a system needs a look.
+    if (std::ranges::any_of(record_.caveats.attacks,
+                            [](const Attack& each) { return each.winner.is_external; }))
+      put_next_lines(page_, risk_commands(record_));
     const std::vector<NextCommand> failures = reproductions();
     const std::string again = compare_command(record_) + " -v";
     const char* const hint = "Add -v for the full report, with confidence intervals.";
@@ -132,9 +136,9 @@ class ComparisonText {
   void recommendation() {
     const Recommendations& all = analysis_.recommendations;
     say(goal_sentence(record_.goal));
-    say(advice_sentence(record_), Paint::strong);
+    page_.paragraph(advice_sentence(record_), 0, 2, Paint::strong);
     page_.blank();
-    page_.table(advice_table(record_.goal, all));
+    page_.table(advice_table(record_));
     page_.paragraph(costs_sentence(all), 2, 2, Paint::dim);
     const std::vector<std::string> losers = loser_sentences(record_);
     if (!losers.empty()) page_.blank();
@@ -144,7 +148,8 @@ class ComparisonText {
   }
 
   void caveats() {
-    for (const auto& sentences : {hazard_sentences(record_), assumption_sentences(record_)})
+    for (const auto& sentences : {hazard_sentences(record_), shared_hazard_sentences(record_),
+                                  assumption_sentences(record_)})
       say_whole(sentences, record_.goal.is_asked ? 2 : 1, Paint::plain);
   }
 
@@ -160,7 +165,7 @@ class ComparisonText {
                     Paint::dim);
     if (!record_.confirmations.empty()) {
       page_.blank();
-      page_.table(advice_table(record_.goal, all));
+      page_.table(advice_table(record_));
     }
     std::vector<std::string> sentences = settings_sentences(record_);
     if (sentences.size() > 1 && record_.recommendations.conditions.size() == 1)
@@ -294,17 +299,6 @@ class ComparisonText {
     std::vector<std::string> gaps = baseline_gaps(analysis_);
     std::ranges::reverse(gaps);
     say_some(gaps, Paint::warn);
-  }
-
-  void add_hazard_command(std::vector<NextCommand>& next) const {
-    for (const Attack& attack : record_.caveats.attacks) {
-      for (const HazardResult& each : attack.winner.results) {
-        if (each.outcome != HazardResult::Outcome::harmed) continue;
-        next.push_back({hazard_command(record_, attack.winner, each),
-                        "See why " + attack.winner.name + " does not survive " + each.title + "."});
-        return;
-      }
-    }
   }
 
   // Commands that repeat a run that failed the comparison, each with its purpose. If there is no

@@ -54,7 +54,7 @@ struct Scenario::Impl {
   std::vector<std::string> notes;
   std::vector<DeclaredDiagnosis> warnings;
   std::string incident;  // the one that was chosen, if any
-  bool has_system_file = false;
+  std::string system_file;
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
   std::optional<Schedule> undrawn;
   SeedSources reading;
@@ -197,8 +197,8 @@ bool Scenario::is_as_described() const {
   return impl_->about.empty();
 }
 
-bool Scenario::has_system_file() const {
-  return impl_->has_system_file;
+const std::string& Scenario::system_file() const {
+  return impl_->system_file;
 }
 
 bool Scenario::has(std::string_view key) const {
@@ -413,7 +413,7 @@ ImplOrErrors read_impl(const ParsedFile& parsed, const Vocabulary& vocabulary,
   impl->file = parts.file;
   impl->incident = std::move(incident);
   impl->files = parts.files;
-  impl->has_system_file = !system_files.empty();
+  if (!system_files.empty()) impl->system_file = system_files.front();
   impl->files.insert(impl->files.end(), system_files.begin(), system_files.end());
   if (retold && tree.find("checkup") == nullptr) impl->about = described_by(overrides);
   impl->tree = std::move(tree);

@@ -49,7 +49,8 @@ class Scenario {
   // Whether the merged file has that key: `nemesis`.
   [[nodiscard]] bool has(std::string_view key) const;
   // Whether its system is that of another scenario file.
-  [[nodiscard]] bool has_system_file() const;
+  [[nodiscard]] bool has_system_file() const { return !system_file().empty(); }
+  [[nodiscard]] const std::string& system_file() const;  // its path, or an empty string
   // False: overrides change what its description tells of, and schedules say so instead of it.
   [[nodiscard]] bool is_as_described() const;
   // The merged file as YAML: what `validate --resolved` prints. Reads back as the same scenario.

@@ -10,6 +10,7 @@
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
 #include "reports/comparison/advice/limits.hpp"
+#include "reports/comparison/advice/risk.hpp"
 #include "reports/comparison/breakdown.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/defeats.hpp"
@@ -256,21 +257,25 @@ std::string advice_sentence(const ComparisonRecord& record) {
                            all.paths.empty() ? "" : " with " + advice::condition_words(each),
                            first.name, harms_of(record, first));
   }
+  const std::string risk = risk_clause(record);
   if (!all.paths.empty()) {
     return fmt::format(
-        "Best by {}: {}.{}", join(all.paths, "/", condition_name),
+        "Best by {}: {}{}.{}", join(all.paths, "/", condition_name),
         all.is_ordered ? advice::by_ranges(all.conditions) : advice::by_winners(all.conditions),
-        closest);
+        risk.empty() ? "" : "; but " + risk, closest);
   }
   const Recommendation& only = all.conditions.front();
   const RankedCandidate* const best = only.best();
   if (best == nullptr) return "No candidate qualifies." + closest;
-  return fmt::format("Best: {}, at {}{}.", advice::winner_words(only),
+  return fmt::format("Best: {}, at {}{}{}.", advice::winner_words(only),
                      all.scale > 1 && !best->is_refuted() ? "an estimated " : "",
-                     value_text(goal.minimize, best->ranked_cost()));
+                     value_text(goal.minimize, best->ranked_cost()),
+                     risk.empty() ? "" : ", but " + risk);
 }
 
-Table advice_table(const Goal& goal, const Recommendations& all) {
+Table advice_table(const ComparisonRecord& record) {
+  const Goal& goal = record.goal;
+  const Recommendations& all = record.recommendations;
   Table out;
   // Whole paths are too wide.
   for (const std::string& path : all.paths) out.columns.push_back({condition_name(path)});
@@ -302,6 +307,7 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
     }
     row.resize(out.columns.size(), Cell{"-"});
   }
+  add_risk_column(record, out);
   return out;
 }
 

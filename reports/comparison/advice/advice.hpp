@@ -13,10 +13,10 @@ namespace rejoin::reports {
 
 // `Goal: minimize repair bytes, with no lost writes and convergence.`
 [[nodiscard]] std::string goal_sentence(const Goal& goal);
-// `Best by outage: hints from 15s to 1m; merkle at 4m.`
+// `Best by outage: hints from 15s to 1m; merkle at 4m.` It ends with the risk of the winners.
 [[nodiscard]] std::string advice_sentence(const ComparisonRecord& record);
-// A row for each condition: the best candidate, its cost and interval, and the runner-up.
-[[nodiscard]] Table advice_table(const Goal& goal, const Recommendations& all);
+// A row for each condition: the best candidate, its cost and interval, the runner-up and the risk.
+[[nodiscard]] Table advice_table(const ComparisonRecord& record);
 // Says whether the costs in that table are medians or scaled estimates.
 [[nodiscard]] std::string costs_sentence(const Recommendations& all);
 // Why the other candidates lose: a sentence for each condition in which one does.

@@ -6,11 +6,18 @@
 
 #include "reports/comparison/comparison.hpp"
 #include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 
 namespace rejoin::reports {
 
-// For each winner, the hazards that harm it, and the cheapest candidate that survives more.
+inline constexpr const char* kUntestedExpiry =
+    "the expiry of hints and tombstones, which needs the built-in store's settings";
+
+// For each winner, the hazards that harm it but not every candidate, the cheapest candidate that
+// does better, and the hazards that could not be tested.
 [[nodiscard]] std::vector<std::string> hazard_sentences(const ComparisonRecord& record);
+// The hazards that harm every qualifying candidate, with their remedies.
+[[nodiscard]] std::vector<std::string> shared_hazard_sentences(const ComparisonRecord& record);
 // How the answer depends on the amount of data, and on tombstones.
 [[nodiscard]] std::vector<std::string> assumption_sentences(const ComparisonRecord& record);
 // It has a row for each hazard of each candidate that those sentences name.
@@ -18,6 +25,9 @@ namespace rejoin::reports {
 [[nodiscard]] std::string hazard_command(const ComparisonRecord& record,
                                          const AttackedCandidate& candidate,
                                          const HazardResult& result);
-[[nodiscard]] const char* outcome_name(HazardResult::Outcome outcome);
+// `--set versions=hlc`, or an empty string if no rerun has confirmed a remedy.
+[[nodiscard]] std::string remedy_flags(const HazardResult& result);
+// For each winner, the commands that repeat its worst failure in a search, and in a hazard.
+[[nodiscard]] std::vector<NextCommand> risk_commands(const ComparisonRecord& record);
 
 }  // namespace rejoin::reports

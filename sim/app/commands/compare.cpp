@@ -300,8 +300,8 @@ Flags declare_flags() {
              Flags{
                  {"--no-confirm", "", "Do not run the winners of a scaled comparison at full size"},
                  {"--no-hazards", "",
-                  "Do not test the winner against the standard hazards, with more data, or without "
-                  "tombstones"},
+                  "Do not test the winner against the standard hazards, in a short search, with "
+                  "more data, or without tombstones"},
                  {"--no-reruns", "",
                   "Do not rerun the losers with other settings; their reasons then name no "
                   "setting"},

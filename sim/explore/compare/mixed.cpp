@@ -45,8 +45,12 @@ void add_variants(CompareRequest& command, const Frontend& frontend) {
     std::vector<Candidate> variants;
     // The caller reports the errors of the file.
     if (!file.empty()) {
-      if (const auto loaded = frontend.load({.files = {file}, .is_compared = true}))
-        variants = loaded->scenario.question().candidates;
+      auto loaded = frontend.load({.files = {file}, .is_compared = true});
+      // A file that only describes a system needs no timeline.
+      if (!loaded)
+        loaded = frontend.load(
+            {.files = {file}, .overrides = {{"timeline", "[]"}}, .is_compared = true});
+      if (loaded) variants = loaded->scenario.question().candidates;
     }
     if (variants.empty()) all.push_back(each);
     for (Candidate& variant : variants) {

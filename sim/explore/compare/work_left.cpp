@@ -14,9 +14,9 @@ namespace rejoin::sim {
 namespace work_left {
 namespace {
 
-std::int64_t hazard_runs() {
+std::int64_t hazard_runs(const Scenario& scenario) {
   std::int64_t out = 0;
-  for (const Hazard& each : hazards()) out += static_cast<std::int64_t>(each.seeds);
+  for (const Hazard& each : hazards_of(scenario)) out += static_cast<std::int64_t>(each.seeds);
   return out;
 }
 
@@ -50,7 +50,7 @@ WorkLeft::WorkLeft(const ComparisonRecord& record,
   shares_.assign(record.strategies.size() * record.cells(),
                  {.runs_left = seeds + (options.has_reruns && has_losers ? 2 : 0)});
   if (options.has_hazards && (has_losers || record.goal.is_asked))
-    shares_.front().hazards_left = work_left::hazard_runs();
+    shares_.front().hazards_left = work_left::hazard_runs(scenarios_.front().front());
 }
 
 WorkLeft::Share& WorkLeft::share_of(std::size_t strategy, std::size_t cell) {
@@ -113,8 +113,10 @@ void WorkLeft::expect_hazards() {
   for (const Recommendation& condition : record_.recommendations.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
       if (each.rank == CandidateRank::disqualified || !counted.insert(each.name).second) continue;
-      share_of(each.strategy, each.cell).hazards_left =
-          work_left::hazard_runs() / (each.rank == CandidateRank::beaten ? 4 : 1);
+      Share& share = share_of(each.strategy, each.cell);
+      if (share.hazard_runs == 0)
+        share.hazard_runs = work_left::hazard_runs(scenarios_[each.strategy][each.cell]);
+      share.hazards_left = share.hazard_runs / (each.rank == CandidateRank::beaten ? 4 : 1);
     }
   }
 }

@@ -45,7 +45,8 @@ class WorkLeft {
     Timing timed{};
     std::int64_t runs_left = 0;
     std::int64_t hazards_left = 0;
-    double hazard_cost = 1;  // as a multiple of one of its runs
+    std::int64_t hazard_runs = 0;  // that it has if it wins
+    double hazard_cost = 1;        // as a multiple of one of its runs
   };
 
   [[nodiscard]] Share& share_of(std::size_t strategy, std::size_t cell);

@@ -38,8 +38,9 @@ class WhichSync(Comparison):
             self.assertEqual(done.returncode, int(each["outcome"] == "harmed"), each)
 
     def test_hazards_change_nothing_else(self):
-        nothing = {"hazards": [], "break_even": None, "need_tombstones": {}}
-        self.assertEqual(which_sync("--no-hazards"), {**self.report, "caveats": nothing})
+        nothing = {"hazards": [], "shared_hazards": [], "break_even": None, "need_tombstones": {}}
+        ranking = [{**each, "risk": None} for each in self.report["recommendations"]]
+        self.assertEqual(which_sync("--no-hazards"), {**self.report, "caveats": nothing, "recommendations": ranking})
 
     def test_sketches_need_tombstones(self):
         names = self.report["caveats"]["need_tombstones"]["deletes"]

@@ -150,7 +150,7 @@ class Repairs(Followed):
              "at: 12s, restart: node-3")
 
     def compared(self, status, text, *flags):
-        return self.json(status, "compare", self.file(text), "--seeds", "1", "-j", "1", *flags)
+        return self.json(status, "compare", self.file(text), "--seeds", "1", "-j", "1", "--no-hazards", *flags)
 
     def test_the_bytes_and_the_time_of_two_designs(self):
         text = scenario("delay=2 heartbeat=400 sync={sync}", *self.STEPS, settings={"sync": "all"}, more="""

@@ -59,7 +59,7 @@ class Strategies(Case):
         return self.status(wanted, "fuzz", scenario, "--runs", runs, "-x", "--no-shrink", "--save-dir", self.folder / "found", *flags)
 
     def compared(self, *words):
-        done = rejoin("compare", *words, "--seeds", 1, "--out", "json=-")
+        done = rejoin("compare", *words, "--seeds", 1, "--no-hazards", "--out", "json=-")
         self.assertEqual(done.returncode, 0, done.stderr)
         return {each["name"]: each["runs"][0] for each in json.loads(done.stdout)["strategies"]}
 

@@ -1,6 +1,7 @@
 #include "sim/explore/compare/caveats/caveats.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -8,9 +9,10 @@
 
 #include "model/records/metrics.hpp"
 #include "reports/comparison/candidate.hpp"
-#include "reports/comparison/defeats.hpp"
 #include "reports/comparison/parts.hpp"
+#include "sim/explore/compare/caveats/hazard_run.hpp"
 #include "sim/explore/compare/caveats/hazards.hpp"
+#include "sim/explore/compare/caveats/remedies.hpp"
 #include "sim/explore/compare/qualification.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/system/system.hpp"
@@ -32,24 +34,20 @@ bool survives(const HazardResult& result) {
   return result.outcome <= Outcome::late;
 }
 
-HazardResult result_of(const Hazard& hazard, const ComparedRun& run, std::uint64_t seed) {
-  HazardResult out{.name = hazard.name,
-                   .title = run.hazard.empty() ? hazard.name : run.hazard,
-                   .detail = reports::lasting_harm(run),
-                   .seed = seed,
-                   .period = run.late_period};
-  // A vacuous run, such as one that has lost its majority, says nothing about the repair.
-  const bool is_vacuous = run.verdict == Verdict::vacuous;
-  if (!out.detail.empty() && !is_vacuous) {
-    out.outcome = Outcome::harmed;
-  } else if (run.end != RunEnd::whole || is_vacuous) {
-    out.detail = run.says;
-  } else {
-    const auto lag = std::ranges::find(run.lags, kBeforePassLabel, &StepLag::label);
-    const bool is_late = out.period != 0ns && lag != run.lags.end() && lag->copies != 0;
-    out.outcome = is_late ? Outcome::late : Outcome::survived;
+bool is_harmed(const HazardResult& result) {
+  return result.outcome == Outcome::harmed;
+}
+
+// The survived hazards among those that harm `other`, less the harms that `other` does not have.
+std::ptrdiff_t gain_over(const AttackedCandidate& other, const AttackedCandidate& candidate) {
+  std::ptrdiff_t gain = 0;
+  for (const HazardResult& each : candidate.results) {
+    const HazardResult* const theirs = find_named(other.results, each.name);
+    const bool harms_other = theirs != nullptr && is_harmed(*theirs);
+    if (harms_other && survives(each)) ++gain;
+    if (!harms_other && is_harmed(each)) --gain;
   }
-  return out;
+  return gain;
 }
 
 // Returns the first cell that differs from `cell` only in what a hazard replaces.
@@ -79,6 +77,7 @@ class Search {
         if (each.rank <= CandidateRank::tied) attack(i, each);
       }
     }
+    if (missing_.empty()) find_shared_hazards();
     if (record_.goal.is_asked && conditions.size() == 1 && record_.scale == 1) {
       found_.break_even = break_even(conditions.front());
       for (std::size_t i = 0; i < record_.recommendations.incidents.size(); ++i)
@@ -105,58 +104,135 @@ class Search {
     return schedule && capabilities_of(*schedule).has_node_options;
   }
 
-  // Returns the result of its worst seed.
-  std::optional<HazardResult> result_in(const Hazard& hazard, const RankedCandidate& candidate) {
+  // Reading the checkup of a system takes time, so this is done once.
+  const std::vector<Hazard>& hazards_for(const AttackedCandidate& candidate) {
+    const auto [known, is_new] = hazards_.try_emplace({candidate.strategy, candidate.cell});
+    if (is_new) known->second = hazards_of(scenarios_[candidate.strategy][candidate.cell]);
+    return known->second;
+  }
+
+  [[nodiscard]] AttackedCandidate untried(const RankedCandidate& candidate) const {
+    return {.name = candidate.name,
+            .strategy = candidate.strategy,
+            .cell = hazard_cell(record_, candidate.cell),
+            .is_external = !is_built_in(candidate)};
+  }
+
+  // Returns the result of its worst seed. `fixes` is a suffix from trial_remedies.
+  std::optional<HazardResult> result_in(const Hazard& hazard, const AttackedCandidate& candidate,
+                                        const std::string& fixes = {}) {
     std::vector<HazardResult> all;
-    const std::size_t cell = hazard_cell(record_, candidate.cell);
     for (std::uint64_t seed = 1; seed <= hazard.seeds; ++seed) {
-      if (const ComparedRun* const run = run_of(candidate.strategy, cell, hazard.name, seed))
+      if (const auto* run = run_of(candidate.strategy, candidate.cell, hazard.name + fixes, seed))
         all.push_back(result_of(hazard, *run, seed));
     }
     if (all.size() < hazard.seeds) return std::nullopt;
-    return *std::ranges::max_element(all, {}, [](const HazardResult& each) {
-      return std::pair(each.outcome == Outcome::harmed, each.outcome);
-    });
+    return *std::ranges::max_element(
+        all, {}, [](const HazardResult& each) { return std::pair(each.harm, each.outcome); });
   }
 
-  std::optional<AttackedCandidate> results_of(const RankedCandidate& candidate,
-                                              const std::vector<Hazard>& chosen) {
-    AttackedCandidate out{candidate.name, candidate.strategy, hazard_cell(record_, candidate.cell)};
+  std::optional<AttackedCandidate> results_of(AttackedCandidate candidate,
+                                              const std::vector<Hazard>& chosen,
+                                              const std::string& fixes = {}) {
+    candidate.results.clear();
     for (const Hazard& hazard : chosen) {
-      if (auto result = result_in(hazard, candidate)) out.results.push_back(*std::move(result));
+      if (auto result = result_in(hazard, candidate, fixes))
+        candidate.results.push_back(*std::move(result));
     }
-    if (out.results.size() < chosen.size()) return std::nullopt;
+    if (candidate.results.size() < chosen.size()) return std::nullopt;
+    return candidate;
+  }
+
+  std::vector<Hazard> harmful_to(const AttackedCandidate& winner) {
+    std::vector<Hazard> out = hazards_for(winner);
+    std::erase_if(out, [&winner](const Hazard& each) {
+      return !is_harmed(*find_named(winner.results, each.name));
+    });
     return out;
   }
 
   void attack(std::size_t condition, const RankedCandidate& winner) {
-    if (!is_built_in(winner)) {
-      if (std::ranges::count(found_.external_winners, winner.name) == 0)
-        found_.external_winners.push_back(winner.name);
-      return;
-    }
-    const auto own = results_of(winner, hazards());
+    const auto own = results_of(untried(winner), hazards_for(untried(winner)));
     if (!own) return;
-    std::vector<Hazard> harmful;
-    for (std::size_t i = 0; i < hazards().size(); ++i) {
-      if (own->results[i].outcome == Outcome::harmed) harmful.push_back(hazards()[i]);
-    }
-    Attack out{.condition = condition, .winner = *own};
+    // The harm is reported even if the comparison is interrupted before the rivals have run.
+    Attack& out = found_.attacks.emplace_back(Attack{.condition = condition, .winner = *own});
+    const std::vector<Hazard> harmful = harmful_to(*own);
+    if (harmful.empty()) return;
     for (const RankedCandidate& rival : record_.recommendations.conditions[condition].candidates) {
-      if (rival.rank == CandidateRank::disqualified || !is_built_in(rival)) continue;
-      const auto decisive = results_of(rival, harmful);
+      if (rival.rank == CandidateRank::disqualified) continue;
+      const auto decisive = results_of(untried(rival), harmful);
       if (!decisive) return;
       if (std::ranges::none_of(decisive->results, survives)) continue;
-      const auto all = results_of(rival, hazards());
+      // A rival of another kind has other hazards of its own.
+      std::vector<Hazard> both = hazards_for(*decisive);
+      for (const Hazard& each : harmful) {
+        if (find_named(both, each.name) == nullptr) both.push_back(each);
+      }
+      const auto all = results_of(*decisive, both);
       if (!all) return;
-      if (std::ranges::count_if(all->results, survives) <=
-          std::ranges::count_if(own->results, survives))
-        continue;
+      if (gain_over(*own, *all) <= 0) continue;
       out.alternative = all;
       out.alternative_cost = rival.ranked_cost();
-      break;
+      return;
     }
-    found_.attacks.push_back(std::move(out));
+  }
+
+  // It also returns none if the hazard spares a qualifying candidate, or does not fit one.
+  std::optional<SharedHazard> shared_by_all(const Hazard& hazard, const HazardResult& first) {
+    SharedHazard out{.name = hazard.name, .title = first.title, .detail = first.detail};
+    for (const Recommendation& condition : record_.recommendations.conditions) {
+      for (const RankedCandidate& each : condition.candidates) {
+        if (each.rank == CandidateRank::disqualified) continue;
+        const auto result = result_in(hazard, untried(each));
+        if (!result || !is_harmed(*result)) return std::nullopt;
+        if (result->title != first.title) out.title.clear();
+        if (result->detail != first.detail) out.detail.clear();
+      }
+    }
+    return out;
+  }
+
+  // Whether the fixes remove the harm of this hazard, and cause none in another.
+  std::optional<bool> is_remedy(const Hazard& hazard, const AttackedCandidate& winner,
+                                const std::string& fixes) {
+    const auto result = result_in(hazard, winner, fixes);
+    if (!result) return std::nullopt;
+    if (!survives(*result)) return false;
+    for (std::uint64_t seed = 1; seed <= hazard.seeds; ++seed) {
+      if (!is_tested_as_hard(*run_of(winner.strategy, winner.cell, hazard.name + fixes, seed),
+                             *run_of(winner.strategy, winner.cell, hazard.name, seed)))
+        return false;
+    }
+    const auto all = results_of(winner, hazards_for(winner), fixes);
+    if (!all) return std::nullopt;
+    return std::ranges::none_of(all->results, [&winner](const HazardResult& each) {
+      return is_harmed(each) && each.harm > find_named(winner.results, each.name)->harm;
+    });
+  }
+
+  void find_remedy(const Hazard& hazard, AttackedCandidate& winner) {
+    const auto result = std::ranges::find(winner.results, hazard.name, &HazardResult::name);
+    if (result == winner.results.end()) return;
+    const Scenario& scenario = scenarios_[winner.strategy][winner.cell];
+    for (const Remedy& each : trial_remedies(scenario, *result)) {
+      const std::optional<bool> works = is_remedy(hazard, winner, each.suffix);
+      if (!works) return;
+      if (!*works) continue;
+      for (const auto& [path, value] : each.settings) result->remedy.push_back(path + "=" + value);
+      return;
+    }
+    result->usual_remedy = usual_remedy(*result);
+  }
+
+  void find_shared_hazards() {
+    if (found_.attacks.empty()) return;
+    const AttackedCandidate first = found_.attacks.front().winner;
+    for (const Hazard& hazard : harmful_to(first)) {
+      auto shared = shared_by_all(hazard, *find_named(first.results, hazard.name));
+      if (!shared) continue;
+      found_.shared.push_back(*std::move(shared));
+      for (Attack& each : found_.attacks) find_remedy(hazard, each.winner);
+    }
   }
 
   // Returns what the added keys cost. It also returns none if they disqualify the candidate.
@@ -235,6 +311,7 @@ class Search {
   const FinishedRuns& finished_;
   Caveats found_;
   std::set<CompareTask> missing_;
+  std::map<std::pair<std::size_t, std::size_t>, std::vector<Hazard>> hazards_;
 };
 
 // Without a preload, the added values are as long as those of the first step that writes.
@@ -262,17 +339,9 @@ std::vector<Override> more_keys(const Schedule& schedule) {
 tl::expected<Scenario, Diagnostics> variant_of(const Scenario& scenario, const CompareTask& task) {
   if (task.variant == kNoTombstones)
     return read_again(scenario, scenario.tree(), {{"tombstones.rule", "none"}});
-  if (task.variant != kMoreKeys) return with_hazard(scenario, task.variant);
   return scenario.materialise(task.seed).and_then([&scenario](const Schedule& schedule) {
     return read_again(scenario, scenario.tree(), more_keys(schedule));
   });
-}
-
-ComparedRun not_run(std::string why) {
-  ComparedRun out;
-  out.end = RunEnd::skipped;
-  out.says = std::move(why);
-  return out;
 }
 
 }  // namespace
@@ -286,18 +355,14 @@ CaveatSearch find_caveats(const ComparisonRecord& record,
 
 ComparedRun variant_run(const Scenario& scenario, const CompareTask& task,
                         const CompareOptions& options) {
+  if (task.variant != caveats::kNoTombstones && task.variant != caveats::kMoreKeys)
+    return hazard_run(scenario, task.variant, task.seed, options.run.dispatch);
   const auto variant = caveats::variant_of(scenario, task);
-  if (!variant) return caveats::not_run(variant.error().front().message);
+  if (!variant) return skipped_run(variant.error().front().message);
   const auto schedule = draw_runnable(*variant, Variation::of_seed(task.seed));
-  if (!schedule) return caveats::not_run(schedule.error());
-  if (task.variant == caveats::kNoTombstones) return compared_run(*schedule, options.run);
-  if (task.variant == caveats::kMoreKeys)
-    return compared_run(*schedule, options.run, options.prices_passes);
-  // The goal does not extend this run, so `rejoin run` repeats it exactly.
-  ComparedRun out = compared_run(
-      *schedule, {.expectations = false, .dispatch = options.run.dispatch, .costs = true});
-  out.hazard = schedule->about;
-  return out;
+  if (!schedule) return skipped_run(schedule.error());
+  return compared_run(*schedule, options.run,
+                      task.variant == caveats::kMoreKeys && options.prices_passes);
 }
 
 }  // namespace rejoin::sim

@@ -1,9 +1,11 @@
 // Looks for the limits of a recommendation, once the ranking is final:
 //
-// 1. Each winner runs the standard hazards. If some harm it, the other qualifying candidates run
-//    them too, from the cheapest on, until one survives more.
-// 2. If the question has little data, runs with more keys show how the costs grow.
-// 3. Incidents with deletes run again without tombstones.
+// 1. Each winner runs the standard hazards, and an external one also a short search. If some harm
+//    it, the other qualifying candidates run those too, from the cheapest on, until one does
+//    better.
+// 2. If a hazard harms them all, the winners run it again with settings that may be a remedy.
+// 3. If the question has little data, runs with more keys show how the costs grow.
+// 4. Incidents with deletes run again without tombstones.
 #pragma once
 
 #include <string>

@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "model/listing.hpp"
+#include "model/roles.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/anti_entropy.hpp"
 #include "reports/terminal/errors.hpp"
 #include "sim/builtin/layout.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
+#include "sim/explore/compare/caveats/system_search.hpp"
 #include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/parse/yaml.hpp"
@@ -23,7 +25,7 @@ const std::vector<Hazard>& hazards() {
        .title = "the death of {role}",
        .steps = R"(
   - { label: cut, after: 2s, isolate: {victim}, for: 5s }
-  - { label: missed, background: true, {write}: { keys: key-1..key-50{via} } }
+  - { label: missed, background: true, {write}: { keys: {keys}{via} } }
   - { label: dies, after: 4s, crash: {holder} })",
        .nodes = 3,
        .goes_unnoticed = true},
@@ -31,7 +33,7 @@ const std::vector<Hazard>& hazards() {
        .title = "a wipe of {role}",
        .steps = R"(
   - { label: cut, after: 2s, isolate: {victim}, for: 5s }
-  - { label: missed, background: true, {write}: { keys: key-1..key-50{via} } }
+  - { label: missed, background: true, {write}: { keys: {keys}{via} } }
   - { label: wiped, after: 4s, restart: { target: {holder}, wipe: true } })",
        .nodes = 3,
        .goes_unnoticed = true},
@@ -39,15 +41,15 @@ const std::vector<Hazard>& hazards() {
        .title = "a long cut{outlasts-hints}",
        .steps = R"(
   - { label: cut, after: 2s, isolate: {victim} }
-  - { label: missed, background: true, {write}: { keys: key-1..key-50{via} } }
-  - { label: healed, after: 40s, end: cut })",
+  - { label: missed, background: true, {write}: { keys: {keys}{via} } }
+  - { label: healed, after: {long}, end: cut })",
        .outlasts_retention = true},
       {.name = "old-deletes",
        .title = "deletes in a long outage{outlasts-tombstones}",
        .steps = R"(
   - { label: down, after: 2s, crash: {victim} }
-  - { label: missed, background: true, delete: { keys: key-1..key-50{via} } }
-  - { label: back, after: 40s, end: down })",
+  - { label: missed, background: true, delete: { keys: {keys}{via} } }
+  - { label: back, after: {long}, end: down })",
        .outlasts_retention = true},
       {.name = "fast-clock", .title = "a clock that is {skew} fast", .steps = R"(
   - { label: skew, after: 2s, clock-offset: { target: {clock}, by: +{skew} } }
@@ -58,7 +60,7 @@ const std::vector<Hazard>& hazards() {
   - { label: corrected, end: skew })"},
       {.name = "message-loss", .title = "lost messages", .steps = R"(
   - { label: loss, after: 2s, loss: { share: 30%, from: {victim}, to: nodes } }
-  - { label: missed, background: true, {write}: { keys: key-1..key-50{via} } }
+  - { label: missed, background: true, {write}: { keys: {keys}{via} } }
   - { label: healed, after: 5s, end: loss })"},
       {.name = "random-faults",
        .title = "random network and host faults",
@@ -107,6 +109,10 @@ std::vector<Override> short_retention(const Schedule& schedule) {
   return out;
 }
 
+bool is_external(const Schedule& schedule) {
+  return !capabilities_of(schedule).has_node_options;
+}
+
 std::string recovery_steps(const Schedule& schedule) {
   Duration wait = 20s;
   const SyncOptions::Mechanism* const hints = hints_of(schedule);
@@ -125,7 +131,8 @@ std::string recovery_steps(const Schedule& schedule) {
 }
 
 bool do_clients_stamp(const Schedule& schedule) {
-  return schedule.client.timestamps == decltype(schedule.client.timestamps)::client;
+  return !is_external(schedule) &&
+         schedule.client.timestamps == decltype(schedule.client.timestamps)::client;
 }
 
 // Returns the step that changes a key, which is not `write` for counters and sets.
@@ -159,6 +166,8 @@ std::string filled_in(std::string text, const Schedule& schedule) {
   const std::pair<const char*, std::string> words[] = {
       {"{holder}", holder},
       {"{victim}", victim},
+      {"{keys}", "key-1..key-50"},
+      {"{long}", "40s"},
       {"{write}", write},
       {"{mix}", write == "write" ? "write: 90%, delete: 10%" : write + ": 100%"},
       {"{skew}", rejoin::to_text(ParamValue(skew))},
@@ -184,49 +193,107 @@ timeline:
   return filled_in(out + "\n", schedule);
 }
 
+// The hazard becomes an incident of a checkup, whose words fit it to any cluster. It has fewer
+// keys, because a request may wait for a peer that is cut off.
+std::string yaml_for_system(const Hazard& hazard, const Schedule& schedule, Duration start) {
+  std::string text = "about: " + hazard.title + "\ncheckup: true\ncheck: " + checks_for(schedule) +
+                     "\nlimits: { settle: " + rejoin::to_text(settle_for(schedule)) + R"( }
+timeline:
+  - { label: load, at: {start}, {write}: key-1..key-16 }
+  - { label: formed, wait: converged })" +
+                     hazard.steps + "\n";
+  const std::pair<const char*, std::string> words[] = {{"{start}", rejoin::to_text(start)},
+                                                       {"{holder}", "first-node"},
+                                                       {"{victim}", "last-node"},
+                                                       {"{keys}", "key-1..key-12"},
+                                                       {"{long}", "forgotten"},
+                                                       {"{write}", verb_of(schedule)},
+                                                       {"{skew}", "500ms"},
+                                                       {"{clock}", "first-node"},
+                                                       {"{via}", ", via: first-node"},
+                                                       {"{other}", ", via: last-node"},
+                                                       {"{role}", "the coordinator"},
+                                                       {"{outlasts-hints}", ""},
+                                                       {"{outlasts-tombstones}", ""}};
+  for (const auto& [name, value] : words) text = reports::replaced(text, name, value);
+  return text;
+}
+
 // Returns an empty string if the hazard fits.
 std::string misfit_of(const Hazard& hazard, const Schedule& schedule) {
-  if (!capabilities_of(schedule).has_node_options) return "it needs the built-in store";
+  if (is_external(schedule) && !hazard.nemesis.empty())
+    return "it needs the built-in store; `--set hazard=search` takes its place";
   const ClusterOptions& cluster = schedule.cluster;
-  if ((cluster.founders == 0 ? cluster.nodes : cluster.founders) < hazard.nodes)
+  const auto is_founder = [&cluster](NodeId node) { return is_initial_member(cluster, node); };
+  if (std::cmp_less(std::ranges::count_if(nodes_that(cluster, &Role::holds_data), is_founder),
+                    hazard.nodes))
     return "it needs " + std::to_string(hazard.nodes) + " nodes";
-  if (schedule.node.partitioning.replication < 2) return "it needs two copies of each key";
+  if (is_external(schedule) ? cluster.copies == 1 : schedule.node.partitioning.replication < 2)
+    return "it needs two copies of each key";
   const std::vector<Complaint> complaints = complaints_about(schedule);
   return complaints.empty() ? "" : complaints.front().what;
 }
 
+std::vector<Override> settings_for(const Hazard& hazard, const Schedule& schedule) {
+  std::vector<Override> out;
+  if (is_external(schedule)) return out;
+  if (hazard.outlasts_retention) out = short_retention(schedule);
+  // If the cut removed the victim, the next fault would leave no majority.
+  if (hazard.goes_unnoticed && schedule.node.membership.remove_after < 10s)
+    out.push_back({"membership.remove-after", "10s"});
+  if (do_clients_stamp(schedule) && schedule.cluster.clients < 2)
+    out.push_back({"cluster.clients", "2"});
+  return out;
+}
+
 }  // namespace
 }  // namespace hazard_scenario
+
+std::vector<Hazard> hazards_of(const Scenario& scenario) {
+  std::vector<Hazard> out = hazards();
+  const auto schedule = scenario.materialise(scenario.seed());
+  if (!schedule || !hazard_scenario::is_external(*schedule)) return out;
+  std::erase_if(out, [](const Hazard& each) { return !each.nemesis.empty(); });
+  for (Hazard& each : parts_of_search(scenario)) out.push_back(std::move(each));
+  return out;
+}
+
+void erase_question(Tree& tree) {
+  for (const char* const key : {"preload", "found", "measure", "published", "thresholds", "goal",
+                                "candidates", "conditions", "features", "knobs"})
+    tree.erase(key);
+}
 
 tl::expected<Scenario, Diagnostics> with_hazard(const Scenario& scenario, const std::string& name) {
   const std::string flag = "--set hazard=" + name;
   const auto rejected = [&](const std::string& why, const std::string& hint = "") {
     return tl::unexpected(Diagnostics{scenario.at(flag, why, hint)});
   };
+  if (is_part_of_search(name)) return with_part_of_search(scenario, name);
   const Hazard* const hazard = find_named(hazards(), name);
-  if (hazard == nullptr)
-    return rejected("there is no hazard `" + name + "`", known_hint(name, names_of(hazards())));
+  if (hazard == nullptr) {
+    return rejected("there is no hazard `" + name + "`",
+                    known_hint(name, names_of(hazards_of(scenario))));
+  }
   const auto schedule = scenario.materialise(scenario.seed());
   if (!schedule) return tl::unexpected(schedule.error());
   if (const std::string why = hazard_scenario::misfit_of(*hazard, *schedule); !why.empty())
     return rejected(why);
 
   Problems problems;
-  const auto own = parse_yaml(flag, hazard_scenario::yaml_of(*hazard, *schedule), problems);
+  const auto own =
+      parse_yaml(flag,
+                 hazard_scenario::is_external(*schedule)
+                     ? hazard_scenario::yaml_for_system(*hazard, *schedule, start_for(scenario))
+                     : hazard_scenario::yaml_of(*hazard, *schedule),
+                 problems);
   if (!own) return tl::unexpected(problems.take());
   Tree tree = scenario.tree();
-  for (const char* const key :
-       {"preload", "nemesis", "expect", "found", "measure", "published", "thresholds", "goal",
-        "candidates", "conditions", "incidents", "features", "knobs"})
+  erase_question(tree);
+  for (const char* const key : {"nemesis", "expect", "incidents", "checkup", "around"})
     tree.erase(key);
   for (const Entry& entry : own->entries) tree.set(entry.key, entry.value);
-  std::vector<Override> overrides;
-  if (hazard->outlasts_retention) overrides = hazard_scenario::short_retention(*schedule);
-  // If the cut removed the victim, the next fault would leave no majority.
-  if (hazard->goes_unnoticed && schedule->node.membership.remove_after < 10s)
-    overrides.push_back({"membership.remove-after", "10s"});
-  if (hazard_scenario::do_clients_stamp(*schedule) && schedule->cluster.clients < 2)
-    overrides.push_back({"cluster.clients", "2"});
+  std::vector<Override> overrides = hazard_scenario::settings_for(*hazard, *schedule);
   // Otherwise the other overrides would replace the description.
   overrides.push_back({"about", own->find("about")->text});
   return read_again(scenario, std::move(tree), overrides);
