@@ -113,8 +113,7 @@ struct ComparedRun {
   std::uint64_t promises = 0;          // invariants that were promised, with their conditions met
   std::uint64_t promises_checked = 0;  // those of them that checked something
   CostDetails details{};
-  Duration late_period{};      // of periodic passes that are further apart than the run may wait
-  bool is_replayable = false;  // it is short enough for an analysis of causes
+  Duration late_period{};  // of periodic passes that are further apart than the run may wait
   // Only of a run that disqualifies its candidate: the invariant, and the cause as `run` gives it.
   std::string explained{};
   std::string why{};
@@ -128,9 +127,9 @@ struct ComparedRun {
   std::int64_t rate_percent = 100;  // that its slowest workload reached, if one missed its `rate`
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
   REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,
-                promises_checked, details, late_period, is_replayable, explained, why,
-                cited_settings, time_splits, dropped_hints, has_collected_tombstones, requests,
-                worst_phase, hazard, rate_percent)
+                promises_checked, details, late_period, explained, why, cited_settings, time_splits,
+                dropped_hints, has_collected_tombstones, requests, worst_phase, hazard,
+                rate_percent)
 };
 
 // The field that chooses one of the `incidents` of a file. A comparison varies it.

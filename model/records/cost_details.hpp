@@ -30,10 +30,7 @@ struct CostDetails {
   Metrics latencies_with_failures{};
   // The daily costs, without periodic passes. Only set if no pass ended before the first fault.
   Metrics without_passes{};
-  // Clauses for a report. Each is empty if it does not apply.
-  std::string dropped_hints{};    // `hints are kept for 3h; the outage is 6h`
-  std::string needless_repair{};  // not set; `ledgers` has the needless data
-  std::string missed_rate{};      // of the first workload whose clients fell behind
+  std::string missed_rate{};  // a clause on the first workload whose clients fell behind
   // Those that became due while their client waited for an operation that failed.
   std::int64_t held_up_operations = 0;
   // Clients kept running into timeouts. A scaled run then overstates the load that they bring.
@@ -44,8 +41,6 @@ struct CostDetails {
   // Keys of which a copy is stale or missing at the end, and the deleted ones among them.
   std::int64_t unrepaired_keys = 0;
   std::int64_t undeleted_keys = 0;
-  bool is_repaired_by_pass = false;  // the last stale copy had to wait for a periodic pass
-  std::string dropped_tombstones{};  // `tombstones are kept for 1m; the outage is 4m`
   // The period that `recovery_bytes` covers.
   MonotonicTime recovery_from{};
   MonotonicTime recovery_until{};
@@ -60,9 +55,8 @@ struct CostDetails {
   std::vector<FaultEdge> fault_edges{};  // in the order of time
 
   friend bool operator==(const CostDetails&, const CostDetails&) = default;
-  REJOIN_FIELDS(latencies_with_failures, without_passes, dropped_hints, needless_repair,
-                missed_rate, held_up_operations, has_blocked_clients, time_error, ledgers,
-                unrepaired_keys, undeleted_keys, is_repaired_by_pass, dropped_tombstones,
+  REJOIN_FIELDS(latencies_with_failures, without_passes, missed_rate, held_up_operations,
+                has_blocked_clients, time_error, ledgers, unrepaired_keys, undeleted_keys,
                 recovery_from, recovery_until, bytes_after_recovery, has_hidden_values, unmeasured,
                 halted, copies_left, copies_wanted, fault_edges)
 };

@@ -190,7 +190,6 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
           std::min(out.rate_percent, parse_integer(each.field("percent")).value_or(0));
   }
   out.late_period = late_period(schedule, options);
-  out.is_replayable = !record.system.empty() || is_cheap_to_replay(schedule, record);
   if (out.end == RunEnd::whole) {
     out.metrics = record.metrics;
     out.staleness = record.staleness;

@@ -173,7 +173,7 @@ std::vector<CompareTask> next_explanations(const ComparisonRecord& record) {
     if (!result.defeat || result.defeat->is_at_full_size) return;
     const ComparedRun& run = reports::witness_of(record, result);
     std::string invariant = racing::invariant_behind(*result.defeat, run);
-    if (invariant.empty() || !run.is_replayable || !run.explained.empty()) return;
+    if (invariant.empty() || !run.explained.empty()) return;
     out.push_back({.seed = record.first_seed + result.defeat->witness,
                    .cell = result.cell,
                    .strategy = result.strategy,

@@ -21,6 +21,10 @@ class Replica {
   // Whether it has the write, or a newer one.
   [[nodiscard]] bool has() const { return !copies_.empty() && covers(copies_.back()); }
   [[nodiscard]] bool ever_had() const { return last_holding() != copies_.size(); }
+  // Returns when it last lost the write, which is the start of the run unless it has lost it.
+  [[nodiscard]] MonotonicTime lost_at() const {
+    return has() || !ever_had() ? MonotonicTime{} : copies_[last_holding() + 1].cause.at;
+  }
   // Whether it has any record of the key. A tombstone is a record.
   [[nodiscard]] bool has_record() const { return has_record_; }
 

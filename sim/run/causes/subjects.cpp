@@ -131,6 +131,8 @@ Topic topic_of(const Subjects& about) {
   if (!about.violation->key.empty() || !cited_requests(*about.violation).empty())
     return Topic::data;
   if (!about.field("member").empty()) return Topic::health;
+  // An election that happens to be open does not explain a broken rule of Raft.
+  if (cited_group(*about.violation) && !about.violation->is_final) return Topic::other;
   return about.field("idle_since_ns").empty() ? Topic::unfinished : Topic::unrest;
 }
 

@@ -155,10 +155,11 @@ Links of_read(const CausalLog& log, const Operation& read, const Operation& miss
   return with_end(without_repeated_sources(out), log, missed, now);
 }
 
-// Whether a repair or a hint would have made another copy, had it not been for a limit.
-bool was_too_late(const Links& lack) {
-  return std::ranges::any_of(lack, [](const CauseLink& each) {
-    return each.is(how::Repair::running, Kind::repair_not_begun, Kind::hint_over_cap,
+// Whether a repair or a hint would have made another copy before the last one was lost.
+bool was_too_late(const Links& lack, MonotonicTime lost) {
+  return std::ranges::any_of(lack, [lost](const CauseLink& each) {
+    return each.at < lost &&
+           each.is(how::Repair::running, Kind::repair_not_begun, Kind::hint_over_cap,
                    Kind::hint_over_window, Kind::hint_expired);
   });
 }
@@ -179,6 +180,9 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
     return holds(each.first) && !span_at(log.node(each.first).outside, now.at);
   });
   const bool is_of_node = !suspect.is_none() && !holds(suspect);
+  MonotonicTime lost{};
+  for (const auto& [id, copies] : log.copies(write.key))
+    lost = std::max(lost, Replica(log, write, id, now).lost_at());
   std::vector<Links> lacks;
   for (const auto& [id, node] : log.world().nodes()) {
     const Replica replica(log, write, id, now, counts_siblings);
@@ -191,7 +195,7 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
         !replica.has() && (write.kind != OperationKind::remove || replica.has_record());
     if (!matters || !is_behind) continue;
     Links lack = replica.lack(/*with_repairs=*/true);
-    if (!is_held && (violation.is_final || !was_too_late(lack)))
+    if (!is_held && (violation.is_final || !was_too_late(lack, lost)))
       lack = replica.lack(/*with_repairs=*/false);
     lacks.push_back(std::move(lack));
   }

@@ -190,7 +190,7 @@ class Buffer(Case):
     def test_the_loop_is_shown_and_explained(self):
         limit = ("--set", "expect.metrics.full-copies={at-least: 0, at-most: 1}")
         self.assertIn("needs another full copy", rejoin("run", f"scenarios/{self.CASE}.yaml", "--format", "json").stdout)
-        for buffer, reason in (("20KiB", "had overflowed `buffer`"), ("0B", "its backlog no longer held")):
+        for buffer, reason in (("20KiB", "had overflowed the buffer"), ("0B", "its backlog no longer held")):
             report = rejoin("explain", f"scenarios/{self.CASE}.yaml", *limit, "--set", *primary(buffer=buffer), "--reseeds", 0).stdout
             self.assertRegex(" ".join(report.split()), rf"needed \d+ full copies of partition-0.*{reason}")
 
