@@ -417,7 +417,7 @@ Cell guarantees_cell(Promises status) {
 }
 
 std::vector<std::string> loser_sentences(const ComparisonRecord& record) {
-  std::vector<std::string> out;
+  std::vector<advice::Group> conditions;
   for (const Recommendation& condition : record.recommendations.conditions) {
     std::string reasons = advice::tie_words(record.goal, condition);
     std::vector<advice::Group> losers;
@@ -435,8 +435,12 @@ std::vector<std::string> loser_sentences(const ComparisonRecord& record) {
     for (const auto& [reason, names] : losers)
       append_item(reasons, (names.size() > 1 ? "each of " : "") + join_words(names) + " " + reason,
                   "; ");
-    if (reasons.empty()) continue;
-    const std::string where = advice::condition_words(condition);
+    if (!reasons.empty())
+      advice::add_to_group(conditions, reasons, advice::condition_words(condition));
+  }
+  std::vector<std::string> out;
+  for (const auto& [reasons, all] : conditions) {
+    const std::string where = join(all, ", or with ");
     out.push_back(fmt::format("{}: {}.", where.empty() ? "Others" : "With " + where, reasons));
   }
   return out;
