@@ -373,7 +373,7 @@ export interface Candidate {
 
 export interface Question {
   /** For each condition, its candidates by rank. */
-  ranking: { condition: Record<string, string>; candidates: Candidate[] }[];
+  ranking: { condition: Record<string, string>; candidates: Candidate[]; risk?: string | null }[];
   /** The metric of the goal, and its requirements. */
   metric: string;
   limits: { metric: string; at_least: number | null; at_most: number | null }[];

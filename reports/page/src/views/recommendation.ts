@@ -64,6 +64,7 @@ export function recommendation(data: ComparisonData, question: Question): HTMLEl
   const { heads, rows, caption } = question.candidates;
   const name = heads.lastIndexOf('candidate');
   const incidents = matrix(question);
+  const is_risky = question.ranking.some((each) => each.risk);
   const reasons = incidents ? question.losers : [...question.losers, ...question.whys];
   const measured = text_table(
     result_first(heads, name),
@@ -76,7 +77,7 @@ export function recommendation(data: ComparisonData, question: Question): HTMLEl
     { class: 'recommendation', 'aria-labelledby': 'recommendation' },
     h('h2', { id: 'recommendation' }, 'Recommendation'),
     h('p', {}, question.goal),
-    h('p', { class: 'finding calm' }, h('b', {}, question.answer)),
+    h('p', { class: is_risky ? 'finding' : 'finding calm' }, h('b', {}, question.answer)),
     incidents ?? measured,
     ...question.warnings.map((text) => h('p', { class: 'finding' }, text)),
     question.scale > 1
