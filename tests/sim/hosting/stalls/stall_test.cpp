@@ -1,4 +1,5 @@
 // Real programs that hang, refuse, exit or never become ready get the deciding fact as their cause.
+#include "model/system.hpp"
 #include "sim/run/causes/stall/stall.hpp"
 
 #include <re2/re2.h>
