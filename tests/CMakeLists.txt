@@ -80,7 +80,7 @@ if(REJOIN_REAL)
   add_executable(rejoin_conform sim/hosting/real/conform.c)
   target_compile_options(rejoin_conform PRIVATE -O1 -Wall -Wextra)
   target_link_libraries(rejoin_conform PRIVATE Threads::Threads)
-  rejoin_suite(real MERGE_INTO run FOLDERS sim/hosting/real sim/hosting/stalls sim/linux
+  rejoin_suite(real MERGE_INTO run FOLDERS sim/hosting/real sim/linux
     LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
     TARGETS rejoin rejoin_conform)
   target_compile_definitions(rejoin_test_support INTERFACE

@@ -234,7 +234,8 @@ constexpr LinkPhrase kAll[] = {
     {Kind::slow_transfer, "slow-transfer",
      ". The repair of {hosts} was limited to {value} a second (`{setting}`)"},
     {Kind::pass_period, "pass-period", "`{name}` begins a pass only every {value} (`{setting}`)"},
-    {Kind::only_holders, "only-holders", ". Only {hosts} still had {write}", ", but "},
+    {Kind::only_holders, "only-holders",
+     ". Only {hosts} still had {write}, and {was/were} unavailable"},
     {Kind::hint_given_up, "hint-given-up",
      "{hosts} dropped {its hint/their hints} {when}, because {quote}"},
     {Kind::hints_lost, "hints-lost",
@@ -345,7 +346,9 @@ constexpr LinkPhrase kAll[] = {
 
     // An operation, an election, a repair or a move waited.
     {how::Outcome::timed_out, "timed-out",
-     "the {operation} at {at} got no answer within {duration}[ and {count} tries]", ". "},
+     "the {operation} at {at} got no answer within {duration}[ and {count} tries][, by which time "
+     "{name}]",
+     ". "},
     {how::Outcome::refused, "refused", "the {operation} at {at} was rejected", ". "},
     {how::Outcome::slow, "slow-operation", "the {operation} at {at} took {duration}", ". "},
     {Kind::after_faults, "after-faults", "after the faults", ", "},

@@ -22,7 +22,7 @@ TEST_CASE("a line is rated by whole words, and the frames of a stack are not rat
 }
 
 TEST_CASE("a quoted line is short, on one line, and not cut within a character") {
-  CHECK(quotable(" a\nb\x07 ") == "a\\nb\\x07");
+  CHECK(quotable(" a\nb\x07 ") == "a\\x0ab\\x07");
   CHECK(quotable(std::string(239, 'x') + "\xc3\xa9") == std::string(239, 'x') + "...");
 }
 

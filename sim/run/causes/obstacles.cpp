@@ -128,7 +128,13 @@ class ObstacleSearch {
       const Duration stopped = act.kind != Interference::Kind::lost
                                    ? whole_
                                    : whole_ / (sent + 1) * std::min(++lost[step], sent + 1);
-      offer(step, act.delay == 0ns ? stopped : act.delay, act_link(run_.schedule, act));
+      const bool is_worst =
+          offer(step, act.delay == 0ns ? stopped : act.delay, act_link(run_.schedule, act));
+      // A narrow link holds up a stream for much longer than any one of its messages.
+      if (is_worst && act.kind == Interference::Kind::slow_link && run_.may_blame(step) &&
+          fault != run_.record.faults.end())
+        append_below(worst_.links,
+                     tree({.kind = Kind::fault, .name = fault->fault, .quote = fault->what}));
     }
   }
 

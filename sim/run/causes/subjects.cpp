@@ -100,6 +100,8 @@ constexpr std::pair<std::string_view, Topic> kTopicsOfMetrics[] = {
     {"failovers", Topic::takeover},
     {"elections", Topic::takeover},
     {"full_copies", Topic::full_copies},
+    {"repair_bytes", Topic::full_copies},
+    {"recovery_bytes", Topic::full_copies},
     {"converged_after_ns", Topic::slow_recovery},
     {"redundant_after_ns", Topic::slow_recovery},
 };
@@ -131,8 +133,8 @@ Topic topic_of(const Subjects& about) {
   if (!about.violation->key.empty() || !cited_requests(*about.violation).empty())
     return Topic::data;
   if (!about.field("member").empty()) return Topic::health;
-  // An election that happens to be open does not explain a broken rule of Raft.
-  if (cited_group(*about.violation) && !about.violation->is_final) return Topic::other;
+  // An election that happens to be open does not explain a wrong entry of a log.
+  if (!cited_entries(*about.violation).empty() && !about.violation->is_final) return Topic::other;
   return about.field("idle_since_ns").empty() ? Topic::unfinished : Topic::unrest;
 }
 

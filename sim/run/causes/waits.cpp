@@ -254,6 +254,13 @@ Links follow(const Case& run, const Wait& wait, Period time) {
         std::ranges::find_if(leaders, [&](const auto& each) { return each.when.at > wait.at; });
     if (after != leaders.begin())
       below = obstacles(run, host_of(wait.node), {(after - 1)->node}, time);
+    // The partition has never had a leader.
+    if (after == leaders.begin() && below.empty() && run.record.replicate == "raft" &&
+        wait.at.time_since_epoch() <= 2 * options.raft.election.max)
+      below =
+          tree({.kind = Kind::election_timeout,
+                .settings = {{"raft.election", rejoin::to_text(options.raft.election.min) + ".." +
+                                                   rejoin::to_text(options.raft.election.max)}}});
   }
   return tree(wait_link(run, wait), below);
 }
@@ -269,8 +276,10 @@ std::vector<NodeId> silent_coordinators(const Case& run,
       return each->from == sent->to && each->sent >= sent->sent && each->ended < due &&
              !each->is_dropped;
     };
-    if (is_client(sent->from) && due - until < until - sent->sent &&
-        std::ranges::none_of(messages, is_answer))
+    // The client's own timeout cuts its last try short.
+    const bool is_late = due - until < until - sent->sent ||
+                         span_at(run.log->node(node_of(sent->to)).down, sent->sent);
+    if (is_client(sent->from) && is_late && std::ranges::none_of(messages, is_answer))
       out.insert(node_of(sent->to));
   }
   return {out.begin(), out.end()};
@@ -404,8 +413,12 @@ Links of_operation(const Case& run, const Operation& operation, MonotonicTime sy
                       comes_first ? For::replicas : For::expiry, std::move(direct));
   const auto best = std::ranges::find_if(
       chains, [&run](const auto& each) { return reaches_fault(with_origins(run, each.second)); });
-  return tree(outcome_link(operation, time, asked.size()),
-              (best == chains.end() ? chains.begin() : best)->second);
+  // Without a fault, a full queue that rejected the request says more than the way to it.
+  const auto plain = chains.contains(For::queue) ? chains.find(For::queue) : chains.begin();
+  CauseLink outcome = outcome_link(operation, time, asked.size());
+  // The operation went on after the symptom, so these are not its final numbers.
+  if (time.until < end) outcome.name = "the check had failed";
+  return tree(outcome, (best == chains.end() ? plain : best)->second);
 }
 
 }  // namespace rejoin::sim::why

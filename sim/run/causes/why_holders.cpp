@@ -62,6 +62,8 @@ Links of_hints(const CausalLog& log, const Operation& write, Instant now) {
 
 Links last_copies(const CausalLog& log, const Operation& write, Instant now, const Links& known) {
   if (!log.world().system().reports_internals) return {};
+  const bool has_loss = std::ranges::any_of(
+      known, [](const CauseLink& each) { return std::holds_alternative<how::Had>(each.kind); });
   std::vector<NodeId> holders;
   std::size_t outside = 0;
   bool was_stored = false;
@@ -74,10 +76,7 @@ Links last_copies(const CausalLog& log, const Operation& write, Instant now, con
       if (!is_outside && !span_at(log.node(id).down, now.at)) return {};
       holders.push_back(id);
       outside += is_outside ? 1 : 0;
-    } else if (replica.ever_had() &&
-               std::ranges::none_of(known, [&, id = id](const CauseLink& each) {
-                 return std::holds_alternative<how::Had>(each.kind) && each.hosts == hosts_of({id});
-               })) {
+    } else if (replica.ever_had() && !has_loss) {
       append(losses, replica.lack(/*with_repairs=*/false));
     }
   }

@@ -45,7 +45,7 @@ using Noted = CausalLog::Noted;
 // ---- The end of a write (why_holders.cpp) ----
 
 // No running member has the write. This says where its last copies were, and what became of them.
-// It leaves out the losses of the nodes that `known` already follows.
+// If `known` already follows a node that lost the write, it leaves out the others.
 [[nodiscard]] Links last_copies(const CausalLog& log, const Operation& write, Instant now,
                                 const Links& known);
 

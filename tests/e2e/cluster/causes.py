@@ -391,7 +391,7 @@ timeline: [{ at: 2s, write: a }, { label: down, at: 5s, crash: primary(a), for: 
 
     def test_a_first_copy_that_is_still_running(self):
         self.check("first-copy", "`fetch.throttle`", "to node-2 that began at 5.000s was still running", "step wipe")
-        self.check("new-owner", "given partition-0 to node-3", "had not ended", "joined", "step grow", without="wiped")
+        self.check("new-owner", "had not ended", "given partition-0 to node-3", "joined", "step grow", without="wiped")
 
     def test_a_latency_limit_is_explained_by_an_operation_above_it(self):
         cause = self.check("slow-writes", "of repair data", "removed node-8", without="After the faults")

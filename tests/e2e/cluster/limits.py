@@ -80,6 +80,28 @@ check: [operations-succeed: { availability: 100% }, acknowledged-writes-survive]
         self.assertRegex(self.why(scenario), r"^recovery filled the disk of node-\d .*\(`disk.capacity` is 800KiB\)")
         self.assertRegex(self.why(scenario, "disk.capacity=300KiB"), "^the disks? of .* filled up")
 
+    def test_a_full_queue_rejects_the_request(self):
+        self.assertRegex(self.why("""
+cluster: { nodes: 3, partitions: 1, clients: 20 }
+replicate: primary
+host: { service: 10ms, queue: 2 }
+raft: { heartbeat: 500ms, election: 3s..6s }
+client: { tries: 2 }
+timeline: [{ at: 15s, workload: { keys: a, for: 1s, rate: 200/s, clients: 20, mix: { read: 100% } } }]
+check: [operations-succeed: { availability: 99% }]
+"""), r"was rejected\. node-\d rejected it, because its queue was full \(`host.queue` is 2\)")
+
+    def test_an_operation_that_outlasts_the_symptom_is_not_said_to_have_timed_out(self):
+        self.assertIn("by which time the check had failed", self.why("""
+cluster: { nodes: 3, partitions: 1 }
+membership: { remove-after: never, interval: 5s }
+replicate: { primary: { acks: in-sync, lag: 30s } }
+timeline:
+  - { at: 2s, background: true, workload: { keys: a, for: 20s, think: 100ms, mix: { write: 100% } } }
+  - { at: 5s, pause: follower(a), for: 15s }
+check: [majority-serves: { within: 1s }]
+"""))
+
     def test_a_write_that_only_hints_held(self):
         self.assertRegex(self.why("""
 cluster: { nodes: 4, replication: 2, partitions: 1 }

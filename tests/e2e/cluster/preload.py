@@ -204,7 +204,7 @@ timeline: [{ at: 2s, workload: { for: 210s, rate: 100/s } }]
 
     def test_a_missing_preloaded_key_is_explained(self):
         path = self.file(WIPE)
-        self.assertIn("key-1 was preloaded; the data of node-3 was wiped at 9.995s (step back)", rejoin("run", path).stdout)
+        self.assertIn("key-1 was preloaded; node-3 had it, but its data was wiped at 9.995s (step back)", rejoin("run", path).stdout)
         self.assertNotIn("recorded the run died", rejoin("explain", path, "--reseeds", 1).stdout)
 
     def test_data_that_no_client_touched_can_be_lost(self):

@@ -229,11 +229,12 @@ Links of_streak(const Case& run, const Streak& streak) {
   if (Links absence = of_absence(run, streak); !absence.empty()) return absence;
   Links limit = limit_links(run, trouble);
   Links out = streak_links(stall, streak);
-  if (is_decisive(limit, trouble)) {
-    append(limit, out);
-    return limit;
-  }
+  // If the trouble has outlasted the limit, something else keeps it up.
+  const bool is_enough =
+      !limit.empty() && limit.front().until.value_or(kForever) >= streak.last.failed->arrived;
+  if (is_decisive(limit, trouble)) std::swap(limit, out);
   append(out, limit);
+  if (is_enough) return out;
   append(out, error_links(run, trouble));
   Nodes involved;
   const Stall::Failed& last = *streak.last.failed;

@@ -16,6 +16,8 @@ namespace {
 
 // A server logs a request just after its reply.
 constexpr Duration kAfterReply = 50ms;
+// A node that is stuck in its start repeats a line that every start logs once or twice.
+constexpr std::uint64_t kStuckAfter = 5;
 
 // The cluster is healthy from its first success on, except during faults and outages, and from the
 // last success before a failed request to the next one.
@@ -99,8 +101,6 @@ struct Repeated {
 
 std::vector<Repeated> unusual_within(const Stall& stall, const Routine& routine, MonotonicTime from,
                                      MonotonicTime until) {
-  // A node that is stuck in its start repeats a line that every start logs once or twice.
-  constexpr std::uint64_t kStuckAfter = 5;
   std::map<std::pair<NodeId, std::string>, Repeated> forms;
   for (const LogLine& each : lines_within(stall, from, until)) {
     std::string form = log_form(each.text);
@@ -153,8 +153,14 @@ Links log_links(const RunRecord& record, const Trouble& trouble, const Nodes& in
     const std::string text = quotable(each.last->text);
     const NodeId node = each.first->node;
     if (std::ranges::count(known, text, &CauseLink::quote) != 0) return true;
-    if (each.alarm != Alarm::none) return !is_of_driver && !involved.contains(node);
-    if (has_reason && (!routine.has_healthy_time() || each.last->at < trouble.since)) return true;
+    // A peer may complain of what it does to the node, such as rejecting its requests.
+    const bool is_new_error =
+        routine.has_healthy_time() && each.alarm >= Alarm::error && each.first->at >= trouble.since;
+    if (each.alarm != Alarm::none)
+      return !is_of_driver && !involved.contains(node) && !is_new_error;
+    if (has_reason && each.count < kStuckAfter &&
+        (!routine.has_healthy_time() || each.last->at < trouble.since))
+      return true;
     // An access log only repeats the reply, and the frames of a stack belong to their error.
     return node != trouble.focus || text.find("HTTP/") != std::string::npos ||
            each.last->text.starts_with("  ") || each.last->text.starts_with('\t');

@@ -75,7 +75,8 @@ std::set<LinkKind> check_wording(const std::string& file) {
   const Scenario scenario = load_scenario(file, linked_vocabulary()).value();
   Schedule schedule = scenario.materialise(scenario.seed()).value();
   schedule.expect.violates.clear();
-  ScrambledLog log(schedule, {.facts_until = kForever});
+  ScrambledLog log(
+      schedule, {.preloaded = focus_of(schedule, {}, run(schedule)).keys, .facts_until = kForever});
   Provenance provenance;
   RunOptions options{.provenance = &provenance};
   log.attach(options);

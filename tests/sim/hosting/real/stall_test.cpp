@@ -1,12 +1,12 @@
 // Real programs that hang, refuse, exit or never become ready get the deciding fact as their cause.
-#include "model/system.hpp"
 #include "sim/run/causes/stall/stall.hpp"
+#include "model/system.hpp"
 
 #include <re2/re2.h>
 
 #include "model/records/stall/stall.hpp"
 #include "model/text/cause_text.hpp"
-#include "sim/explore/explain/explain.hpp"
+#include "sim/run/causes/diagnose.hpp"
 #include "tests/sim/hosting/real/rig.hpp"
 
 namespace rejoin::sim::real::stall_test {
@@ -28,7 +28,6 @@ struct Plan {
 
 struct Stalled {
   explicit Stalled(const Plan& plan) {
-    const ScenarioFolder folder("stall");
     const std::string sources = REJOIN_SOURCE_DIR "/tests/sim/hosting/stalls/";
     std::string program = plan.bug;
     if (program.starts_with("./")) {
@@ -51,10 +50,12 @@ struct Stalled {
     record = run(schedule);
     why = why::setup_cause(schedule, record);
     if (record.reason.code == kSetupFailed) return;
-    add_causes(schedule, {}, record);
-    const std::string key = record.violations.empty() ? record.reason.says : "programs-behave";
-    REQUIRE(record.cause_details.contains(key));
-    cause = record.cause_details.at(key);
+    const Violation* const violation =
+        record.violations.empty() ? nullptr : record.violations.data();
+    Explanation::Failure failure{
+        .name = "expect-failed_operations", .says = record.reason.says, .at = record.virtual_end};
+    if (violation != nullptr) failure = {violation->invariant, violation->says, violation->at};
+    cause = why::diagnose({schedule, record}, failure, violation);
     why = cause_text({.links = cause.links});
   }
 
@@ -65,6 +66,7 @@ struct Stalled {
     return why.find(words) != std::string::npos;
   }
 
+  ScenarioFolder folder{"stall"};
   Schedule schedule;
   RunRecord record;
   FailureCause cause;
