@@ -87,7 +87,9 @@ replicate: primary
 host: { service: 10ms, queue: 2 }
 raft: { heartbeat: 500ms, election: 3s..6s }
 client: { tries: 2 }
-timeline: [{ at: 15s, workload: { keys: a, for: 1s, rate: 200/s, clients: 20, mix: { read: 100% } } }]
+timeline:
+  - { at: 12s, write: a }
+  - { at: 15s, workload: { keys: a, for: 1s, rate: 200/s, clients: 20, mix: { read: 100% } } }
 check: [operations-succeed: { availability: 99% }]
 """), r"was rejected\. node-\d rejected it, because its queue was full \(`host.queue` is 2\)")
 
