@@ -371,6 +371,14 @@ std::set<NodeId> nodes_with_data(const std::vector<Transition>& rows) {
   return out;
 }
 
+// Of a node that is behind, this keeps only what it lacks.
+void drop_totals(std::vector<Cell>& cells) {
+  for (std::size_t i = kStepColumns; i < cells.size(); ++i) {
+    if (const std::size_t comma = cells[i].text.find(", "); comma != std::string::npos)
+      cells[i].text.erase(0, comma + 2);
+  }
+}
+
 std::string excerpt_title(const Table& shown, std::size_t all_rows, std::size_t all_nodes) {
   std::vector<std::string> parts;
   const std::size_t nodes = shown.columns.size() - kStepColumns;
@@ -419,6 +427,7 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
   const std::set<NodeId> named = named_nodes(record, causes);
   const bool has_own_columns = !is_large(record) || !named.empty();
   if (is_large(record) && has_own_columns) keep_nodes(named, /*is_brief=*/false);
+  bool is_terse = false;
   const auto render = [&](const std::set<std::size_t>& indexes) {
     Table table{all.columns};
     std::vector<Transition> shown;
@@ -431,7 +440,10 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     page.section(excerpt_title(table, steps.size(), node_columns));
     page.table(table);
     if (all.columns.size() > kStepColumns)
-      page.paragraph(legend(record, shown, has_own_columns), 2, 2, Paint::dim);
+      page.paragraph(is_terse
+                         ? "A number alone counts the keys on a node after the step. *: leader."
+                         : legend(record, shown, has_own_columns),
+                     2, 2, Paint::dim);
     return page.take();
   };
   std::set<std::size_t> chosen = essential_rows(record, steps, causes);
@@ -439,13 +451,18 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
       steps_by_relevance(record, steps, chosen, static_cast<std::size_t>(focus_of(record, causes)));
   order.resize(std::min(order.size(), rows));
   if (record.verdict == Verdict::pass) chosen.clear();
-  // The steps and the nodes of the cause stay, even if they do not fit.
+  // The steps of the cause stay, even if they do not fit. The columns of its nodes go last.
   const auto is_too_long = [&] {
     return !chosen.empty() && rows_on_screen(render(chosen), options.width) > rows;
   };
   if (is_too_long() && has_own_columns)
     keep_nodes(named.empty() ? nodes_with_data(steps) : named, /*is_brief=*/false);
   if (is_too_long()) keep_nodes(named, /*is_brief=*/true);
+  if (is_too_long() && record.shows_keys) {
+    is_terse = true;
+    std::ranges::for_each(all.rows, drop_totals);
+  }
+  if (is_too_long()) keep_nodes({}, /*is_brief=*/true);
   for (const std::size_t i : order) {
     if (!chosen.insert(i).second) continue;
     if (rows_on_screen(render(chosen), options.width) > rows) chosen.erase(i);

@@ -94,7 +94,7 @@ test('the page has the warnings of the terminal', { skip }, async () => {
 
 test('a hint and its pin are on the node that stored it', { skip }, () => {
   const { url, data } = failure('sloppy-quorum-loses');
-  assert.deepEqual(pin_of(data, /node-5 stored a hint/).nodes, [4]);
+  assert.deepEqual(pin_of(data, /only as hints/).nodes, [0, 4]);
   return visit(url, async (page) => {
     const labels = await labels_of(page);
     const hint = labels.find((each) => each.text === 'stores a hint for node-2, node-3');

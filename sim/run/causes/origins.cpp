@@ -92,7 +92,7 @@ class OriginSearch {
     if (link_.is(Kind::copying, Kind::still_repairing, Kind::long_repair,
                  Kind::disk_filled_by_repair))
       return reason_for_copy();
-    if (link_.is(Kind::only_holders)) return absences();
+    if (link_.is(Kind::only_holders, Kind::hint_undelivered)) return absences();
     if (link_.is(Kind::behind_repair)) return reason_for_repair();
     if (link_.is(Kind::old_map)) return return_of_removed();
     if (link_.is(Kind::retried_write)) return first_try();
@@ -176,7 +176,7 @@ class OriginSearch {
       const Outage* const outage = last_outage(node_of(host), at_);
       if (outage != nullptr && outage->until > at_) {
         out.push_back(outage_link(run_, *outage, at_));
-      } else {
+      } else if (span_at(run_.log->node(node_of(host)).outside, at_)) {
         out.push_back({.kind = Kind::outside, .hosts = {host}, .at = at_});
       }
     }
@@ -404,7 +404,20 @@ Links traced(const Case& run, Links links, int levels) {
 }  // namespace
 
 Links with_origins(const Case& run, const Links& links) {
-  return traced(run, links, kOriginLevelsMax);
+  Links out = traced(run, links, kOriginLevelsMax);
+  // If the check also fails with the last holders of a write running, their outages played no part.
+  const auto first = std::ranges::find(out, LinkKind(Kind::only_holders), &CauseLink::kind);
+  if (first == out.end() || first + 1 == out.end()) return out;
+  const auto end = std::find_if(first + 1, out.end(),
+                                [&](const CauseLink& each) { return each.depth <= first->depth; });
+  // Nor did they for a read that got its answers from other nodes, unless the holders had halted.
+  const bool is_of_read = std::ranges::any_of(
+      out, [](const CauseLink& each) { return std::holds_alternative<how::Read>(each.kind); });
+  if (std::all_of(first + 1, end, [is_of_read](const CauseLink& each) {
+        return each.state == LinkState::not_needed || (is_of_read && !each.is(how::Down::halted));
+      }))
+    out.erase(first, end);
+  return out;
 }
 
 }  // namespace rejoin::sim::why

@@ -31,10 +31,13 @@ Links undelivered(const CausalLog& log, const Noted& last, NodeId owner, Instant
 // Explains a write that no owner has ever stored, because a sloppy quorum took it.
 Links of_hints(const CausalLog& log, const Operation& write, Instant now) {
   std::map<std::pair<NodeId, NodeId>, const Noted*> last;  // by holder and owner
+  MonotonicTime stored{};
   for (const Noted& each : log.write(write.id).facts) {
     if (each.event > now.event) break;
-    if (const auto* const kept = std::get_if<fact::HintStored>(&each.fact))
+    if (const auto* const kept = std::get_if<fact::HintStored>(&each.fact)) {
       last[{each.node, kept->owner}] = &each;
+      stored = each.at;
+    }
     const auto* const ended = std::get_if<fact::HintEnded>(&each.fact);
     if (ended != nullptr && last.contains({each.node, ended->owner}))
       last[{each.node, ended->owner}] = &each;
@@ -53,6 +56,7 @@ Links of_hints(const CausalLog& log, const Operation& write, Instant now) {
   if (nodes.empty()) return {};
   return tree({.kind = Kind::only_hints,
                .hosts = hosts_of({nodes.begin(), nodes.end()}),
+               .at = stored,
                .request = cited(write)},
               fates);
 }

@@ -94,7 +94,7 @@ class BuiltInVariants(Reports):
 class External(Reports):
     def system(self, *flaws: str, more: str = "") -> Path:
         candidates = ", ".join(f"{each}: {{ cluster.system.settings.flaw: {each} }}" for each in flaws)
-        system = f'{{ handler: "python3 {HANDLER}", settings: {{ flaw: {flaws[0]} }} }}'
+        system = f'{{ handler: "python3 {HANDLER}", settings: {{ flaw: {flaws[0]} }}, notices-after: 1s }}'
         return Path(self.file(f"cluster: {{ nodes: 3, system: {system} }}\ncandidates: {{ {candidates} }}\n{more}"))
 
     def test_the_correct_system_survives_everything(self) -> None:

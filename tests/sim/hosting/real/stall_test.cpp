@@ -35,7 +35,7 @@ struct Stalled {
           "cc -s -pthread -o " + folder.path() + "/server " + sources + "server.c";
       REQUIRE(std::system(build.c_str()) == 0);  // NOLINT: the command has no outside input
     } else {
-      fs::copy(sources + "server.py", folder.path());
+      fs::copy(sources + "server.py", folder.path(), fs::copy_options::overwrite_existing);
       program = "/usr/bin/python3 -S /app/server.py " + plan.bug +
                 (plan.nodes > 1 ? " {others:8080}" : "");
     }
