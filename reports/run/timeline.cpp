@@ -379,6 +379,22 @@ void drop_totals(std::vector<Cell>& cells) {
   }
 }
 
+// Cuts the events so that each of those rows takes one line, if that leaves enough of them.
+void shorten_events(Table& table, const std::set<std::size_t>& rows, std::size_t width) {
+  constexpr std::size_t kEvent = kStepColumns - 1;
+  constexpr std::size_t kEventWidthMin = 20;
+  std::size_t taken = 0;
+  for (std::size_t column = 0; column < table.columns.size(); ++column) {
+    std::size_t widest = table.columns[column].title.size();
+    for (const std::size_t row : rows)
+      widest = std::max(widest, display_width(table.rows[row][column].text));
+    taken += 2 + (column == kEvent ? 0 : widest);
+  }
+  if (taken + kEventWidthMin > width) return;
+  for (std::vector<Cell>& cells : table.rows)
+    cells[kEvent].text = abridged(cells[kEvent].text, 1, width - taken);
+}
+
 std::string excerpt_title(const Table& shown, std::size_t all_rows, std::size_t all_nodes) {
   std::vector<std::string> parts;
   const std::size_t nodes = shown.columns.size() - kStepColumns;
@@ -462,6 +478,7 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     is_terse = true;
     std::ranges::for_each(all.rows, drop_totals);
   }
+  if (is_too_long()) shorten_events(all, chosen, options.width);
   if (is_too_long()) keep_nodes({}, /*is_brief=*/true);
   for (const std::size_t i : order) {
     if (!chosen.insert(i).second) continue;
