@@ -97,9 +97,15 @@ test('a hint and its pin are on the node that stored it', { skip }, () => {
   assert.deepEqual(pin_of(data, /only as hints/).nodes, [0, 4]);
   return visit(url, async (page) => {
     const labels = await labels_of(page);
-    const hint = labels.find((each) => each.text === 'stores a hint for node-2, node-3');
-    const pin = labels.find((each) => each.text === `#${pin_of(data, /stored a hint/).number}`);
-    assert.ok(hint.y > pin.y && hint.y - pin.y < 40, `${hint.y} and ${pin.y}`);
+    const hints = labels.filter((each) => each.text.startsWith('stores a hint for'));
+    const pins = labels.filter((each) => each.text === `#${pin_of(data, /only as hints/).number}`);
+    assert.ok(pins.length > 0 && hints.length > 0, JSON.stringify(labels));
+    for (const pin of pins) {
+      assert.ok(
+        hints.some((hint) => hint.y > pin.y && hint.y - pin.y < 40),
+        JSON.stringify([pins, hints]),
+      );
+    }
     assert.equal(await page.locator('[data-mark=hint]').count(), 1);
   });
 });
