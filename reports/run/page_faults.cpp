@@ -77,7 +77,7 @@ bool PageFaults::is_cut_behind(const PageFault& fault, const CauseLink& link) co
   };
   const auto own = std::ranges::find(events_.cuts, fault.from, &RunEvents::Cut::from);
   if (own == events_.cuts.end() || !separates(*own)) return false;
-  // Of several faults that begin together, it is not known which has cut these hosts apart.
+  // If several faults begin together, it is not known which one has cut these hosts apart.
   const auto is_rival = [&](const PageFault& other) {
     return &other != &fault && other.from == fault.from && !other.stops_nodes &&
            other.to >= *link.at;

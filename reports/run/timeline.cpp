@@ -371,7 +371,7 @@ std::set<NodeId> nodes_with_data(const std::vector<Transition>& rows) {
   return out;
 }
 
-// Of a node that is behind, this keeps only what it lacks.
+// Shortens the cell of a node that is behind to the keys that it lacks.
 void drop_totals(std::vector<Cell>& cells) {
   for (std::size_t i = kStepColumns; i < cells.size(); ++i) {
     if (const std::size_t comma = cells[i].text.find(", "); comma != std::string::npos)

@@ -138,7 +138,7 @@ class Builder {
     }
   }
 
-  // Of the events that repeat, such as the retries of a write, only the first is listed.
+  // If an event repeats, such as the retry of a write, only the first one is listed.
   void add_requests() {
     std::set<std::pair<RequestId, std::string>> said;
     for (const Recording::Noted& noted : run_.log->facts()) {

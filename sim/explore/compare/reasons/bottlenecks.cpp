@@ -376,7 +376,7 @@ class Search {
 
   [[nodiscard]] bool is_hopeless(const RankedCandidate& result, const RankedCandidate* best) const {
     if (result.rank != CandidateRank::beaten) return result.rank == CandidateRank::disqualified;
-    // Times vary too much between seeds to judge by one.
+    // Times vary too much between seeds to rely on one.
     return !goal_.maximizes && unit_of(goal_.minimize) == MetricUnit::bytes &&
            result.cost.value_or(0) / 2 > best->cost.value_or(0);
   }
