@@ -49,7 +49,7 @@ NodeId subject_of(const Recording::Noted& noted) {
 class Builder {
  public:
   Builder(const Recording& run, const Explanation::Failure& failure, const FailureCause& cause)
-      : run_(run), failure_(failure), cause_(cause), violation_(run.violation(failure.name)) {
+      : run_(run), failure_(failure), cause_(cause) {
     for (const Operation* each : operations_in(run.record, failure)) requests_.insert(each->id);
     const auto add_request = [this](const std::optional<CitedRequest>& request) {
       if (!request) return;
@@ -77,10 +77,14 @@ class Builder {
       if (link.until) add_moment(link, *link.until);
     }
     for (const WriteLoss& loss : write_losses(cause_)) add(loss.at, "lost", loss.text);
-    if (violation_ != nullptr) add_evidence();
-    add_raft_facts();
-    const bool is_of_protocol = why::is_of_rule(failure_) ||
-                                (violation_ != nullptr && cited_group(*violation_).has_value());
+    bool is_of_protocol = why::is_of_rule(failure_);
+    if (const Violation* const violation = run_.violation(failure_.name)) {
+      add_evidence(*violation);
+      if (const auto group = cited_group(*violation)) {
+        add_raft_facts(*violation, *group);
+        is_of_protocol = true;
+      }
+    }
     const bool has_killed_process = failure_.event > run_.events.size();
     if (has_killed_process || (is_of_protocol && failure_.event < run_.record.events))
       add_messages_before(failure_.event - (has_killed_process ? 1 : 0));
@@ -193,8 +197,8 @@ class Builder {
     });
   }
 
-  void add_evidence() {
-    std::vector<const EvidenceItem*> items = violation_->evidence.printed(cited_lines(*violation_));
+  void add_evidence(const Violation& violation) {
+    std::vector<const EvidenceItem*> items = violation.evidence.printed(cited_lines(violation));
     std::erase_if(items,
                   [](const auto* each) { return each->kind == EvidenceItem::Kind::operation; });
     out_.omitted = items.size() - std::min(items.size(), kEvidenceMax);
@@ -203,18 +207,16 @@ class Builder {
   }
 
   // Adds the elections of the terms, and the changes to the entries, that a violation cites.
-  void add_raft_facts() {
-    const auto group = violation_ == nullptr ? std::nullopt : cited_group(*violation_);
-    if (!group) return;
-    const std::vector<Term> terms = cited_terms(*violation_);
-    const std::vector<LogIndex> entries = cited_entries(*violation_);
+  void add_raft_facts(const Violation& violation, GroupId group) {
+    const std::vector<Term> terms = cited_terms(violation);
+    const std::vector<LogIndex> entries = cited_entries(violation);
     const auto is_cited = [&]<class Kind>(const Kind& each) {
       if constexpr (std::same_as<Kind, fact::VoteGranted> || std::same_as<Kind, fact::BecameLeader>)
-        return each.group == *group && is_among(terms, each.term);
+        return each.group == group && is_among(terms, each.term);
       if constexpr (std::same_as<Kind, fact::EntryAppended>)
-        return each.group == *group && is_among(entries, each.index);
+        return each.group == group && is_among(entries, each.index);
       if constexpr (std::same_as<Kind, fact::LogTruncated>)
-        return each.group == *group && !entries.empty() && each.from <= std::ranges::max(entries);
+        return each.group == group && !entries.empty() && each.from <= std::ranges::max(entries);
       return false;
     };
     for (const Recording::Noted& noted : run_.log->facts()) {
@@ -242,7 +244,6 @@ class Builder {
   const Recording& run_;
   const Explanation::Failure& failure_;
   const FailureCause& cause_;
-  const Violation* violation_;  // It is null if the failure is not a violation.
   std::set<RequestId> requests_;
   std::set<PartitionId> partitions_;
   std::set<std::pair<MonotonicTime, std::string>> seen_;
