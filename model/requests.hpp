@@ -19,6 +19,7 @@ enum class ValueEncoding : std::uint8_t { automatic, plain, base64, hex, json };
 struct RequestSpec {
   std::string request{};                         // `GET :8080/kv/{key}`
   std::string command{};                         // `./client get {key}`
+  std::string input{};                           // the standard input of `command`
   std::map<std::string, std::string> headers{};  // `none` removes a common one
   bool uses_tls = true;                          // if the system has `tls`
   std::string output{};                          // where the reply has its value

@@ -313,6 +313,10 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Basics)
   rejoin_test("e2e/protocols: init with OpenAPI, TLS, S3 and commands" TIER extended TARGETS rejoin
     PACKAGES openssl COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Shapes)
+  rejoin_test("e2e/protocols: the checkup covers other roles, and says what it did not test" TIER default
+    TARGETS rejoin COMMAND python3 -B ${here}/e2e/protocols/habits.py ${rejoin} Checkup Kernel)
+  rejoin_test("e2e/protocols: init with the habits of public stores" TIER extended
+    TARGETS rejoin COMMAND python3 -B ${here}/e2e/protocols/habits.py ${rejoin} Requests Clusters)
   rejoin_test("e2e/protocols: init with gRPC" TIER extended TARGETS rejoin
     PACKAGES openssl python3-h2 python3-protobuf COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Grpc)
   rejoin_test("e2e/protocols: init tests etcd through gRPC with TLS" TIER nightly TARGETS rejoin

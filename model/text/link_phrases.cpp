@@ -456,7 +456,7 @@ constexpr LinkPhrase kAll[] = {
     {Kind::value_arrived, "value-arrived",
      "{hosts} received {write} from {peers} {when}[ ({quote})][ (in reply to {name})]"},
     {Kind::written_to_file, "written-to-file", " and wrote it to {quote}"},
-    {Kind::synced_in_file, "synced-in-file", " and synced it in {quote}"},
+    {Kind::synced_in_file, "synced-in-file", ", and it became durable in {quote}"},
     {Kind::unsynced_at_power_loss, "unsynced-at-power-loss",
      " and wrote it to {quote}, but had not synced it when the power failed at {at}[, {gap} after "
      "the acknowledgement]{step}"},

@@ -12,6 +12,14 @@
 
 namespace rejoin::sim {
 
+// The text of an error, with a `Why:` line if the run's setup has failed for a known reason.
+[[nodiscard]] inline std::string with_setup_cause(const std::string& error,
+                                                  const Schedule& schedule,
+                                                  const RunRecord& record) {
+  const std::string why = why::setup_cause(schedule, record);
+  return why.empty() ? error : error + "\nWhy: " + why + '.';
+}
+
 // Throws InputError if the run shows a mistake in the scenario. With `setup_may_fail`, a setup
 // error stays in the record instead.
 [[nodiscard]] inline RunRecord checked_run(const Schedule& schedule, const RunOptions& options,
@@ -20,9 +28,8 @@ namespace rejoin::sim {
   if (setup_may_fail && record.reason.code == kSetupFailed) return record;
 #ifdef __cpp_exceptions  // the playground has none, and runs no external programs
   if (const Violation* const wrong = input_error_of(record)) {
-    const std::string why = why::setup_cause(schedule, record);
-    throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") + wrong->says +
-                     (why.empty() ? "" : "\nWhy: " + why + '.'));
+    throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") +
+                     with_setup_cause(wrong->says, schedule, record));
   }
 #endif
   return record;

@@ -10,6 +10,7 @@
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/explore/explain/explain.hpp"
+#include "sim/explore/fuzz/checkup/premise.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/focus.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -61,13 +62,13 @@ Trial without_schedule(std::uint64_t seed, const std::string& why) {
   return out;
 }
 
-Trial without_setup(const RunRecord& record) {
+Trial without_setup(const Schedule& schedule, const RunRecord& record) {
   Trial out;
   out.seed = record.seed;
   out.verdict = Verdict::vacuous;
   out.says = as_utf8(record.reason.says, "?");
   out.digest = to_hex(record.digest);
-  out.warnings = {out.says};
+  out.warnings = {as_utf8(with_setup_cause(record.reason.says, schedule, record), "?")};
   out.reason = kSetupFailed;
   out.warning_codes = {out.reason};
   return out;
@@ -242,7 +243,8 @@ Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& opti
       const std::optional<Variation> variation = decode<Variation>(task->variation);
       CHECK_THAT(scenario != nullptr && variation.has_value());
       const auto schedule = draw_runnable(*scenario, *variation);
-      return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail)
+      return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail, nullptr,
+                                         /*is_incident=*/true)
                              : without_schedule(variation->weather, schedule.error()));
     }
     case Question::draw:
@@ -296,7 +298,7 @@ bool Trial::breaks(std::string_view what) const {
 }
 
 Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_may_fail,
-                std::vector<std::vector<std::int64_t>>* samples) {
+                std::vector<std::vector<std::int64_t>>* samples, bool is_incident) {
   std::map<std::string, std::map<std::string, std::uint64_t>> phases;
   RunOptions counting = options;
   Reached reached;
@@ -309,7 +311,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   if (counting.sightings == nullptr) counting.sightings = &seen;
   const os::CodeWitness code;
   RunRecord record = checked_run(schedule, counting, setup_may_fail);
-  if (record.reason.code == kSetupFailed) return without_setup(record);
+  if (record.reason.code == kSetupFailed) return without_setup(schedule, record);
   if (samples != nullptr) {
     credit_samples(record);
     *samples = record.samples;
@@ -357,6 +359,12 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
             .scope = std::move(record.scope),
             .reason = record.reason.code,
             .causes = std::move(causes)};
+  if (is_incident && out.verdict == Verdict::pass) {
+    if (std::string unmet = unmet_premise(schedule, record); !unmet.empty()) {
+      out.verdict = Verdict::vacuous;
+      out.says = std::move(unmet);
+    }
+  }
   for (const Diagnosis& warning : record.warnings()) out.warning_codes.push_back(warning.code);
   for (const FaultRecord& step : record.faults) {
     if (step.may_miss && step.touched != 0) ++out.drawn_faults;

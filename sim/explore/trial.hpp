@@ -109,10 +109,11 @@ struct Trial {
 // Runs it here. `options.expectations` false: every violation is a failure. With
 // `setup_may_fail`, a setup error makes the trial vacuous and is its warning; else it is thrown.
 // `samples` receives those of `options.measurements`. Without `options.has_controls`, the trial has
-// no causes either.
+// no causes either. An incident of a checkup is vacuous if its story has not taken place.
 [[nodiscard]] Trial run_trial(const Schedule& schedule, const RunOptions& options,
                               bool setup_may_fail = false,
-                              std::vector<std::vector<std::int64_t>>* samples = nullptr);
+                              std::vector<std::vector<std::int64_t>>* samples = nullptr,
+                              bool is_incident = false);
 // Returns the cause of the failure with this signature, in a record that has its causes. If the
 // record has the cause of another violation of that invariant, the run is analyzed again.
 [[nodiscard]] ReportedCause reported_cause(const Signature& signature, const RunRecord& record,

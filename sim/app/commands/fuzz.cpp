@@ -190,6 +190,10 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
   for (const Job& job : *jobs) {
     looks.push_back(first_look(job, command.seeds));
     wrong += looks.back().wrong;
+    if (!command.runs_seeds && job.scenario.checkup().empty()) {
+      wrong += error_text("--runs 0 runs only the checkup, and " + job.place() + " has none",
+                          "give --runs a number of seeds, from 1");
+    }
     if (looks.back().wrong.empty() && command.runs_checkup) wrong += problems_of_checkup(job);
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
@@ -442,8 +446,9 @@ ExitStatus execute(const FuzzCommand& command) {
 Flags declare_flags() {
   Flags flags = selection_flags();
   flags.insert(flags.begin() + 1,
-               Flag{"--runs", "N", "Run N seeds, starting at --seed or at 1", "1000"}.with_alias(
-                   "--test-count"));
+               Flag{"--runs", "N",
+                    "Run N seeds, starting at --seed or at 1; 0 runs only the checkup", "1000"}
+                   .with_alias("--test-count"));
   flags.push_back({"--around", "",
                    "Search near the file's timeline: vary the times, lengths and targets of its "
                    "steps, and add at most one fault that its nemesis tolerates; seed 1 is the "
@@ -510,7 +515,13 @@ void check_chunk(Args& args, const FuzzCommand& command) {
 
 Action read_flags(Args& args) {
   FuzzCommand command{read_search(args)};
-  command.seeds = read_seeds(args, command.selection.seed.value_or(1));
+  const std::uint64_t first_seed = command.selection.seed.value_or(1);
+  command.runs_seeds = args.text("--runs") != "0";
+  if (!command.runs_seeds)
+    args.forbid({"--seeds", "--on", "--chunk", "--around", "--guide"},
+                "is for seeds, and --runs 0 runs only the checkup");
+  command.seeds = command.runs_seeds ? read_seeds(args, first_seed)
+                                     : sim::SeedRange{.first = first_seed, .last = first_seed};
   command.selection.seed = command.seeds.first;
   command.selection.expectations = false;
   command.runs_checkup = args.text("--seeds").empty();

@@ -21,6 +21,7 @@ struct FuzzCommand : SearchCommand {
   std::vector<std::string> regressions = {};
   std::string keep_files{};  // a directory; empty: none are kept
   bool runs_checkup = true;
+  bool runs_seeds = true;
 };
 
 [[nodiscard]] sim::FuzzOptions search_options(const SearchCommand& command, const Job& job);

@@ -31,13 +31,13 @@
 #include "sim/app/verify/fix.hpp"
 #include "sim/app/verify/replay.hpp"
 #include "sim/builtin/settings/promises.hpp"
+#include "sim/explore/checked_run.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/file_warnings.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/linux/captures.hpp"
 #include "sim/linux/file_keeper.hpp"
-#include "sim/run/causes/stall/stall.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
 #include "sim/run/causes/why.hpp"
 #include "sim/run/run.hpp"
@@ -420,9 +420,8 @@ ExitStatus execute(const RunCommand& command) {
     }
     for (const RunRecord& record : outcome.trials) {
       if (const Violation* const wrong = sim::input_error_of(record)) {
-        const std::string why = sim::why::setup_cause(job.schedule(record.seed), record);
-        return fail_with(error_text(job.place() + ": " + wrong->says +
-                                    (why.empty() ? "" : "\nWhy: " + why + '.')));
+        return fail_with(error_text(sim::with_setup_cause(job.place() + ": " + wrong->says,
+                                                          job.schedule(record.seed), record)));
       }
     }
     if (reports::worst_verdict(outcome.trials) == Verdict::pass) {

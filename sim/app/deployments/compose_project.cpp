@@ -12,6 +12,7 @@
 #include "sim/app/deployments/compose_names.hpp"
 #include "sim/app/deployments/compose_storage.hpp"
 #include "sim/app/deployments/grouping.hpp"
+#include "sim/app/deployments/shell_line.hpp"
 
 namespace rejoin::app::deployments {
 
@@ -156,9 +157,34 @@ Words names_for_flags(const Service& service, const Role& role) {
           base_name(without_tag(service.image))};
 }
 
+// Fills in `$NAME` and `${NAME}` from the service's `environment`, as a shell in its container
+// would.
+tl::expected<Words, std::string> with_variables(Words program, const Service& service) {
+  if (is_shell(program.front())) return program;
+  for (std::string& word : program) {
+    std::size_t at = 0;
+    for (const std::string& name : mentioned_variables(word)) {
+      const std::size_t braced = word.find("${" + name + '}', at);
+      at = std::min(braced, word.find('$' + name, at));
+      const auto value = service.environment.find(name);
+      if (value == service.environment.end() || at == std::string::npos) {
+        return tl::unexpected("the `environment` of " + service.name + " does not decide $" + name +
+                              "; write its value, or use sh -c '...'");
+      }
+      word.replace(at, name.size() + (at == braced ? 3 : 1), value->second);
+      at += value->second.size();
+    }
+  }
+  return program;
+}
+
 // The program takes the place of the image's entry point.
 void run_on_host(Service& service, Words program, Notes& notes) {
   Words words = service.command();
+  if (words.empty()) {
+    notes.add("The image's own command is not known, so --replace gives all arguments of {}.",
+              service.name);
+  }
   const std::string first = words.empty() ? "" : words.front();
   const std::string name = base_name(first);
   const std::string own = base_name(program.front());
@@ -251,7 +277,9 @@ tl::expected<Words, std::string> replace_images(const Json& model, const std::ve
         return tl::unexpected("both --replace and --image name `" + *name + "`; give only one");
       } else if (const auto program = split_words(options.programs.at(*name));
                  program && !program->empty()) {
-        run_on_host(*service, *program, notes);
+        const auto expanded = with_variables(*program, *service);
+        if (!expanded) return tl::unexpected("--replace " + *name + ": " + expanded.error());
+        run_on_host(*service, *expanded, notes);
       } else {
         return tl::unexpected("--replace " + *name + ": expected a command with closed quotes");
       }

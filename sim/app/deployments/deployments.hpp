@@ -33,8 +33,10 @@ struct ImportedCluster {
 };
 
 // One command for each node, as typed into a shell. Variables come from this process.
+// `finished` has the places of the commands that a trial saw exit with status 0. Those that run
+// another program or subcommand than the first one set the cluster up, and become the last nodes.
 [[nodiscard]] tl::expected<ImportedCluster, std::string> import_commands(
-    const std::vector<std::string>& commands);
+    const std::vector<std::string>& commands, const std::set<std::size_t>& finished = {});
 
 [[nodiscard]] tl::expected<ImportedCluster, std::string> import_procfile(const std::string& path);
 

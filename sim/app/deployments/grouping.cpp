@@ -138,9 +138,7 @@ std::set<std::string> setting_names(const Service& service) {
   return out;
 }
 
-// Whether both run one program, with mostly the same settings.
-bool is_configured_alike(const Service& a, const Service& b) {
-  if (!has_same_origin(a, b) || subcommand_of(a) != subcommand_of(b)) return false;
+bool share_most_settings(const Service& a, const Service& b) {
   const std::set<std::string> first = setting_names(a);
   const std::set<std::string> second = setting_names(b);
   const auto shared = static_cast<std::size_t>(
@@ -148,8 +146,36 @@ bool is_configured_alike(const Service& a, const Service& b) {
   return 2 * shared >= std::max(first.size(), second.size());
 }
 
+// Whether both run one program, with mostly the same settings.
+bool is_configured_alike(const Service& a, const Service& b) {
+  return has_same_origin(a, b) && subcommand_of(a) == subcommand_of(b) && share_most_settings(a, b);
+}
+
+// One program may have a mode for each role, with its own options: `-v=1 master` and `-v=1 s3`.
+bool run_different_modes(const Service& a, const Service& b) {
+  const auto mode_of = [](const Service& service) -> std::string {
+    const auto word = std::ranges::find_if_not(service.arguments, [](const std::string& each) {
+      return each.starts_with('-') && each.find('=') != std::string::npos;
+    });
+    if (word == service.arguments.end() || word + 1 == service.arguments.end() ||
+        !word[1].starts_with('-') || !is_letter(word->empty() ? ' ' : word->front()))
+      return {};
+    const std::string letters = join(name_parts(*word), "");
+    return is_listed(letters, kFirstWords) || is_listed(letters, kReplicaWords) ? "member"
+                                                                                : letters;
+  };
+  const std::string first = mode_of(a);
+  const std::string second = mode_of(b);
+  const auto is_subcommand = [](const std::string& mode) {
+    return !mode.empty() && !is_shell(mode) && !is_listed(mode, kStartWords);
+  };
+  return is_subcommand(first) && is_subcommand(second) && first != second &&
+         stem_of(a.name).empty() && stem_of(b.name).empty() && !share_most_settings(a, b);
+}
+
 bool are_replicas(const Service& a, const Service& b) {
-  if (a.is_one_shot || b.is_one_shot || !has_same_origin(a, b)) return false;
+  if (a.is_one_shot || b.is_one_shot || !has_same_origin(a, b) || run_different_modes(a, b))
+    return false;
   const std::string first = stem_of(a.name);
   const std::string second = stem_of(b.name);
   const std::string side = side_command_of(a);

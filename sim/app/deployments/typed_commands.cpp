@@ -54,8 +54,17 @@ tl::expected<std::vector<ProcessLine>, std::string> process_lines(const std::str
   return out;
 }
 
+// Whether the commands begin to differ in their program or subcommand, and not in an option, its
+// value or a number.
+bool runs_something_else(const Words& one, const Words& other) {
+  const auto [word, other_word] = std::ranges::mismatch(one, other);
+  if (word == one.begin()) return true;
+  return word != one.end() && !word->starts_with('-') && !word[-1].starts_with('-') &&
+         std::ranges::none_of(*word, is_digit);
+}
+
 tl::expected<ImportedCluster, std::string> cluster_of_commands(
-    const std::vector<std::string>& commands) {
+    const std::vector<std::string>& commands, const std::set<std::size_t>& finished) {
   if (commands.empty()) return tl::unexpected<std::string>("--node is needed once for each node");
   Notes notes;
   std::vector<Service> services;
@@ -64,12 +73,22 @@ tl::expected<ImportedCluster, std::string> cluster_of_commands(
     auto service = read_shell_line(command, {.title = node, .keeps_placeholders = true}, notes);
     if (!service) return tl::unexpected("the --node command of " + node + ": " + service.error());
     service->instances.emplace_back();
-    if (!services.empty()) service->start_after[services.back().name] = kTerminalDelay;
+    service->is_one_shot = !services.empty() && finished.contains(services.size()) &&
+                           runs_something_else(service->command(), services[0].command());
+    if (service->is_one_shot) {
+      notes.add("This command exits with 0, so it runs once, to set the cluster up: {}",
+                '`' + command + '`');
+    }
+    if (!services.empty()) {
+      const Service& previous = services.back();
+      service->start_after[previous.name] = previous.is_one_shot ? "completed" : kTerminalDelay;
+    }
     services.push_back(std::move(*service));
   }
-  Role all;
-  for (Service& service : services) all.services.push_back(&service);
-  return cluster_of({all}, notes);
+  std::vector<Role> roles = {{"store", {}}, {"setup", {}}};
+  for (Service& service : services) roles[service.is_one_shot ? 1 : 0].services.push_back(&service);
+  if (roles.back().services.empty()) roles.pop_back();
+  return cluster_of(roles, notes);
 }
 
 tl::expected<ImportedCluster, std::string> cluster_of_procfile(const std::string& path) {
@@ -128,9 +147,9 @@ tl::expected<ImportedCluster, std::string> cluster_of_procfile(const std::string
 }  // namespace
 }  // namespace deployments
 
-tl::expected<ImportedCluster, std::string> import_commands(
-    const std::vector<std::string>& commands) {
-  return deployments::cluster_of_commands(commands);
+tl::expected<ImportedCluster, std::string> import_commands(const std::vector<std::string>& commands,
+                                                           const std::set<std::size_t>& finished) {
+  return deployments::cluster_of_commands(commands, finished);
 }
 
 tl::expected<ImportedCluster, std::string> import_procfile(const std::string& path) {

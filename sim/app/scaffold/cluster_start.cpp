@@ -254,12 +254,17 @@ std::string ClusterStart::evidence_of(NodeId node) const {
   const NodeStart start = nodes.contains(node) ? nodes.at(node) : NodeStart{};
   const std::vector<std::string>& lines =
       start.later_lines.empty() ? start.lines : start.later_lines;
-  const std::size_t first = lines.size() - std::min(lines.size(), kLinesMax);
-  std::string out = lines.empty() ? "\n  the program printed nothing"
-                    : first == 0  ? "\n  output:"
-                                  : "\n  last lines of output:";
-  for (std::size_t n = first; n < lines.size(); ++n)
+  // A program that rejects its arguments says why first, and then prints its usage.
+  constexpr std::size_t kFirstLines = 2;
+  const std::size_t last = lines.size() - std::min(lines.size(), kLinesMax);
+  std::string out = lines.empty() ? "\n  the program printed nothing" : "\n  output:";
+  for (std::size_t n = 0; n < lines.size(); ++n) {
+    if (n == kFirstLines && last > n + 1) {
+      out += "\n    [" + count_text(last - n, "line") + " left out]";
+      n = last;
+    }
     out += "\n    " + printable(replaced(lines[n], "\t", "    "));
+  }
   const std::vector<std::string> addresses = tried_in_vain(node);
   if (!addresses.empty()) out += "\n  tried in vain:";
   for (std::size_t n = 0; n < std::min(addresses.size(), kAddressesMax); ++n)

@@ -4,10 +4,14 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/listing.hpp"
 #include "model/text/strings.hpp"
+#include "sim/app/scaffold/requests/probes.hpp"
+#include "sim/app/scaffold/requests/request_text.hpp"
 
 namespace rejoin::app {
 
@@ -115,6 +119,48 @@ std::string find_forwarded_read(const TrialRuns& trials, const SystemKeys& keys)
            (each.key == "key-7" ? " for a key that it lacks" : "");
   }
   return {};
+}
+
+NodeId find_impatient_node(const TrialRuns& trials, const SystemKeys& keys) {
+  std::string others;
+  for (NodeId node(2); node.value <= trials.cluster().nodes; node = node.next())
+    append_item(others, to_name(node));
+  const auto restart = [](const std::string& nodes) {
+    return "  - { crash: { target: [" + nodes +
+           "], of: process }, for: 1s }\n  - { after: 15s, wait: true }\n";
+  };
+  const TrialRun run =
+      trials.ask(keys, "  - { crash: { target: node-1, of: process } }\n" + restart(others));
+  if (!run.has_exited) return {};
+  // A node that cannot restart at all is for the test to report.
+  return trials.ask(keys, restart(to_name(run.ended_node))).ended.empty() ? run.ended_node
+                                                                          : NodeId();
+}
+
+// Redis cluster specification, "Scaling reads using replica nodes".
+std::optional<RedisShards> try_redis_shards(const TrialRuns& trials, const SystemKeys& keys) {
+  constexpr int kKeys = 8;
+  const std::string read = keys.contains("read") ? keys.at("read") : "";
+  if (request_kind(read) != RequestProtocol::redis) return std::nullopt;
+  std::string line = request_field(read, "request");
+  line.insert(line.find(' ', line.find(':')), " READONLY ;");
+  RedisShards out{.direct_read = with_field(read, "request", line), .copies = UINT32_MAX};
+  Probes probes(trials, trials.cluster().nodes);
+  // A replica serves its shard only once it has joined that.
+  probes.pause(10s);
+  std::vector<Probes::Id> reads;
+  for (int n = 0; n < kKeys; ++n) reads.push_back(probes.add(out.direct_read, probes.new_key()));
+  probes.send(keys);
+  bool has_redirected = false;
+  for (const Probes::Id id : reads) {
+    std::set<NodeId> owners;
+    for (const RawReply& reply : probes.replies(id)) {
+      if (is_success(reply, RequestProtocol::redis)) owners.insert(reply.node);
+      has_redirected = has_redirected || reply.status == "MOVED";
+    }
+    out.copies = std::min(out.copies, static_cast<std::uint32_t>(owners.size()));
+  }
+  return has_redirected && out.copies != 0 ? std::optional(out) : std::nullopt;
 }
 
 ComparisonFindings try_comparing(const TrialRuns& trials, const SystemKeys& keys) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "sim/app/scaffold/trial_runs.hpp"
@@ -19,6 +20,18 @@ struct ClusterFindings {
 // Slows the links between the nodes, and reads written keys and an absent one with `direct-read`,
 // or else with `read`. Says which read then took longer, as a clause. Empty if none did.
 [[nodiscard]] std::string find_forwarded_read(const TrialRuns& trials, const SystemKeys& keys);
+
+// Restarts the other nodes while node-1 is down. Returns one that then exits, although it can
+// restart in a healthy cluster.
+[[nodiscard]] NodeId find_impatient_node(const TrialRuns& trials, const SystemKeys& keys);
+
+struct RedisShards {
+  std::string direct_read{};  // that replicas answer too
+  std::uint32_t copies = 0;
+};
+// None unless the nodes redirect reads as the shards of the Redis cluster protocol do.
+[[nodiscard]] std::optional<RedisShards> try_redis_shards(const TrialRuns& trials,
+                                                          const SystemKeys& keys);
 
 struct ComparisonFindings {
   std::string obstacle{};    // why the nodes' own copies cannot be read, as a clause

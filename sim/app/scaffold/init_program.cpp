@@ -30,6 +30,7 @@ struct Request {
   PromisedConsistency consistency{};
   std::vector<sim::Override> overrides{};
   std::vector<std::string> examples{};  // of --try
+  std::set<std::size_t> finished{};     // places in `texts` of --node commands that exited with 0
 };
 
 tl::expected<ImportedCluster, std::string> import_program(const std::string& command) {
@@ -47,7 +48,7 @@ tl::expected<ImportedCluster, std::string> import_program(const std::string& com
 
 tl::expected<ImportedCluster, std::string> import_cluster(const Request& request) {
   if (request.source == "--compose") return import_compose(request.compose);
-  if (request.source == "--node") return import_commands(request.texts);
+  if (request.source == "--node") return import_commands(request.texts, request.finished);
   if (request.source == "--procfile") return import_procfile(request.texts.front());
   return import_program(request.texts.front());
 }
@@ -69,10 +70,18 @@ ExitStatus write_scenario(const Request& request, const TrialRuns& trials, const
   return look.is_testable() ? ExitStatus::as_expected : ExitStatus::not_as_expected;
 }
 
-// A service beside the store that exits with status 0 has only set something up. Returns whether
-// that is news.
+// A service beside the store, or a later command, that exits with status 0 may only have set
+// something up. Returns whether that is news.
 bool learn_one_shot(const TrialRuns& trials, const ImportedCluster& imported, NodeId finished,
                     Request& request) {
+  if (request.source == "--node" && finished.value > 1 &&
+      finished.value <= trials.cluster().nodes) {
+    // The commands that are known to end have become the last nodes, unless one is a server's.
+    if (request.finished.size() + trials.cluster().nodes != request.texts.size()) return false;
+    std::size_t place = finished.value - 1;
+    for (const std::size_t each : request.finished) place += each <= place ? 1 : 0;
+    return request.finished.insert(place).second;
+  }
   return request.source == "--compose" && finished.value > trials.cluster().nodes &&
          request.compose.one_shot.insert(imported.titles.at(finished.value - 1)).second;
 }

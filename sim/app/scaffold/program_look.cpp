@@ -85,21 +85,29 @@ bool reads_when_cut_off(const TrialRuns& trials, const ProgramLook& look) {
   });
 }
 
-// Finds when the program first takes a write, and how long a value may be.
-void measure(const TrialRuns& trials, ProgramLook& look) {
-  const auto is_acknowledged = [](const Operation& each) { return each.result == ResultKind::ok; };
-  const RunRecord record =
-      trials
-          .run(look.keys,
-               "  - { workload: { keys: key-1, for: 7s, think: 100ms, mix: { write: 100% } } }\n")
-          .record;
+bool is_acknowledged(const Operation& operation) {
+  return operation.result == ResultKind::ok;
+}
+
+// Finds when the program first takes a write. Later trials wait for that, because a write that
+// times out in a cluster that is still forming may take effect at any time.
+void measure_start(TrialRuns& trials, ProgramLook& look) {
   look.start_time = look.first_step = trials.started;
-  const auto first = std::ranges::find_if(record.history, is_acknowledged);
-  if (first != record.history.end()) {
+  for (const std::string pace : {"for: 7s, think: 100ms", "for: 60s, think: 1s"}) {
+    const std::string step =
+        "  - { workload: { keys: key-1, " + pace + ", mix: { write: 100% } } }\n";
+    const RunRecord record = trials.run(look.keys, step).record;
+    const auto first = std::ranges::find_if(record.history, is_acknowledged);
+    if (first == record.history.end()) continue;
     look.start_time = std::chrono::round<std::chrono::seconds>(
         first->returned.value_or(first->invoked).time_since_epoch());
     look.first_step = std::max<Duration>(look.start_time - record.setup_time + 1s, 1s);
+    trials.started = std::max(trials.started, look.first_step);
+    return;
   }
+}
+
+void measure_value_size(const TrialRuns& trials, ProgramLook& look) {
   // 1 MiB and 64 KiB are the sizes of many buffers.
   for (const std::string size : {"1100KiB", "100KiB", "4KiB"}) {
     const std::string step =
@@ -111,6 +119,16 @@ void measure(const TrialRuns& trials, ProgramLook& look) {
   }
 }
 
+// People start a cluster in order, and a search restarts it in any order.
+void allow_for_join_order(TrialRuns& trials, ProgramLook& look) {
+  const NodeId node = find_impatient_node(trials, look.keys);
+  if (node.is_none()) return;
+  trials.set_shared("restart", "on-failure");
+  look.start.notes.push_back(trials.title_of(node) +
+                             " exits if it starts while its peers are down, so `restart: "
+                             "on-failure` starts it again. Remove that if such an exit is a bug.");
+}
+
 void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
   const auto attempt = [&](const char* key) {
     if (std::string how = try_given(trials, key, look.keys); !how.empty())
@@ -120,7 +138,15 @@ void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
       look.nodes > 1 ? try_cluster(trials, look.keys) : ClusterFindings{};
   look.no_cluster = cluster.problem;
   const bool is_cluster = look.nodes > 1 && cluster.problem.empty();
-  if (is_cluster && trials.given("direct-read").empty() && reads_when_cut_off(trials, look)) {
+  const bool finds_direct_read = is_cluster && trials.given("direct-read").empty();
+  const bool compares = is_eventual || trials.cluster().copies != 0;
+  if (const auto shards =
+          finds_direct_read && compares ? try_redis_shards(trials, look.keys) : std::nullopt) {
+    look.keys["direct-read"] = shards->direct_read;
+    if (trials.given("not-owner").empty()) look.keys["not-owner"] = "MOVED";
+    look.has_measured_copies = trials.cluster().copies == 0;
+    if (look.has_measured_copies) trials.set_copies(shards->copies);
+  } else if (finds_direct_read && reads_when_cut_off(trials, look)) {
     look.reads_when_cut_off = true;
     look.forwarding = find_forwarded_read(trials, look.keys);
     if (look.forwarding.empty()) look.keys["direct-read"] = look.keys["read"];
@@ -138,8 +164,24 @@ void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
   if (is_cluster && trials.cluster().copies != 0)
     look.uncomparable = try_comparing(trials, look.keys).obstacle;
   attempt("leave");
+  if (is_cluster && trials.given("restart").empty()) allow_for_join_order(trials, look);
   // This comes last, because it turns on a check that could fail the other trials.
   attempt("repaired");
+}
+
+// A cluster may listen long before it has elected a leader or assigned its shards.
+FoundRequests search_until_formed(TrialRuns& trials, const ProgramLook& look,
+                                  const std::vector<Candidate>& candidates) {
+  constexpr Duration kFormingMax = 40s;
+  FoundRequests first = find_write_and_read(trials, look.ports, candidates, look.keys);
+  const bool may_be_forming = look.start.nodes.size() > 1 && !first.stores_values &&
+                              !first.has_given_up && !first.failures.contains("read");
+  if (!may_be_forming) return first;
+  trials.started += kFormingMax;
+  FoundRequests later = find_write_and_read(trials, look.ports, candidates, look.keys);
+  if (later.stores_values) return later;
+  trials.started -= kFormingMax;
+  return first;
 }
 
 // Each trial has only the requests that have worked so far.
@@ -154,8 +196,8 @@ void find_requests(TrialRuns& trials, const RequestChoices& examples, bool is_ev
   if (examples.writes.empty() && !trials.has_client_program() &&
       (trials.given("write").empty() || trials.given("read").empty()))
     ask_for_descriptions(trials, out.ports);
-  FoundRequests found = find_write_and_read(
-      trials, out.ports, candidates_for(trials, out.ports, examples, paths), out.keys);
+  FoundRequests found =
+      search_until_formed(trials, out, candidates_for(trials, out.ports, examples, paths));
   out.keys.merge(found.keys);
   std::erase_if(out.keys, [](const auto& each) { return each.second.empty(); });
   out.failures.merge(found.failures);
@@ -165,6 +207,7 @@ void find_requests(TrialRuns& trials, const RequestChoices& examples, bool is_ev
     out.keys["tls"] = kAnyCertificate;
   if (ready.empty()) out.keys["ready"] = ready_of(trials, out, paths);
   if (!out.stores_values) return;
+  measure_start(trials, out);
   if (std::string how = find_remove(trials, found.removes, out.keys); !how.empty())
     out.failures["remove"] = std::move(how);
   if (!examples.removes.empty() && !out.keys.contains("remove") &&
@@ -177,7 +220,7 @@ void find_requests(TrialRuns& trials, const RequestChoices& examples, bool is_ev
       out.failures["remove"] = '`' + request_field(keys["remove"], "request") + "`: " + how;
     }
   }
-  measure(trials, out);
+  measure_value_size(trials, out);
   look_at_cluster(trials, is_eventual, out);
   if (out.keys.contains("owners") && trials.given("notices-after").empty()) {
     if (const auto time = measure_notice(trials, out.keys))

@@ -203,10 +203,12 @@ class Author {
     if (look_.nodes > 1 && is_eventual_)
       need("repaired", "ready", "stale reads after a restart are only measured");
     if (copies() == 0) return;
-    if (!has("not-owner"))
-      need("owners", "GET :@/owners/{key}",
+    if (!has("not-owner")) {
+      need("owners", port.is_http ? "GET :@/owners/{key}" : R"({ run: "./admin owners {key}" })",
            "copies are only counted, unless other nodes answer 421");
-    need("leave", "POST :@/drain", "a node leaves by SIGTERM");
+    }
+    need("leave", port.is_http ? "POST :@/drain" : R"({ run: "./admin drain" })",
+         "a node leaves by SIGTERM");
     need("notices-after", "15s",
          has("owners") ? "outages last from a second to two minutes (no dead node left the owners)"
                        : "outages last from a second to two minutes");
@@ -289,8 +291,17 @@ class Author {
     if (has("leave") && has("direct-read") &&
         look_.nodes + (grows ? 1 : 0) > std::max(copies(), 2U))
       out.emplace_back("scale-in");
-    if (copies() > 1 && is_eventual_ && has("direct-read")) out.emplace_back("replacements");
+    if (copies() > 1 && is_eventual_ && has("direct-read") && !needs_operator())
+      out.emplace_back("replacements");
     return out;
+  }
+
+  // If a command has to form the cluster, a node with an empty disk will not join it by itself.
+  [[nodiscard]] bool needs_operator() const {
+    const ClusterOptions& cluster = trials_.cluster();
+    return !cluster.setup.empty() || std::ranges::any_of(cluster.roles, [](const Role& role) {
+      return role.system.deployment.is_one_shot;
+    });
   }
 
   void write_nemesis() {

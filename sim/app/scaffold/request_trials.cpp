@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "model/excerpt.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/system.hpp"
 #include "model/text/strings.hpp"
+#include "model/value_name.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/scaffold/cluster_trials.hpp"
 #include "sim/app/scaffold/requests/request_search.hpp"
@@ -35,6 +37,7 @@ std::string first_writes() {
 std::string read_failure(const TrialRun& run) {
   std::string out = run.failure();
   for (const Operation& each : run.record.history) {
+    if (each.key != "key-1") continue;
     if (each.result == ResultKind::not_found)
       out = "it answered NOT FOUND for a key that had just been written";
     if (each.result != ResultKind::value) continue;
@@ -47,8 +50,34 @@ std::string read_failure(const TrialRun& run) {
   return run.record.violations.empty() ? out : run.record.violations.front().says;
 }
 
+// A node that has not heard of the key yet may only have created it again.
 bool has_overwritten(const TrialRun& run) {
-  return std::ranges::count(run.record.history, ResultKind::ok, &Operation::result) > 1;
+  std::set<NodeId> writers;
+  return std::ranges::any_of(run.record.history, [&writers](const Operation& each) {
+    return each.key == "key-1" && each.result == ResultKind::ok && !writers.insert(each.via).second;
+  });
+}
+
+// Empty unless the key has kept its first value, wherever it was read.
+std::string ignored_overwrites(const TrialRun& run) {
+  const auto first = std::ranges::find(run.record.history, ResultKind::ok, &Operation::result);
+  const bool has_changed = std::ranges::any_of(run.record.history, [&](const Operation& each) {
+    return each.label == "read" && each.result == ResultKind::value && each.value != first->value;
+  });
+  if (has_changed) return {};
+  return "its overwrites counted as successes, but reads still returned the first value. Make it "
+         "replace a value, or say with `output` what the reply to a real success has";
+}
+
+// Empty unless a read with that label has taken the reply for a missing key to be a value.
+std::string invented_value(const TrialRun& run, std::string_view label) {
+  for (const Operation& each : run.record.history) {
+    if (each.label == label && each.result == ResultKind::value && !writer_of(each.value)) {
+      return "for a missing key, `read` returned the value " + printable(excerpt(each.value, "`")) +
+             "; describe that reply with its `null-if`";
+    }
+  }
+  return {};
 }
 
 std::string verdict_failure(const TrialRun& run) {
@@ -117,7 +146,10 @@ std::string try_overwrites(const TrialRuns& trials, const SystemKeys& keys) {
 RequestFailures try_write_and_read(const TrialRuns& trials, const SystemKeys& keys,
                                    std::string& refusal) {
   using namespace request_trials;
-  const TrialRun run = trials.ask(keys, first_writes() + several("read", "read", "1s"));
+  // A scenario may only read keys that it writes.
+  const TrialRun run = trials.ask(keys, first_writes() + several("read", "read", "1s") +
+                                            "  - { label: missing, read: key-2 }\n"
+                                            "  - { write: key-2 }\n");
   if (!run.has("write", ResultKind::ok)) {
     // The reads would hide the client's note on the writes.
     std::string failure = trials.ask(keys, first_writes()).failure();
@@ -128,7 +160,8 @@ RequestFailures try_write_and_read(const TrialRuns& trials, const SystemKeys& ke
     return {{"write", failure}};
   }
   if (std::string failure = read_failure(run); !failure.empty()) return {{"read", failure}};
-  refusal = has_overwritten(run) ? "" : try_overwrites(trials, keys);
+  if (std::string how = invented_value(run, "missing"); !how.empty()) return {{"read", how}};
+  refusal = has_overwritten(run) ? ignored_overwrites(run) : try_overwrites(trials, keys);
   return {};
 }
 
@@ -145,6 +178,7 @@ std::string try_remove(const TrialRuns& trials, const SystemKeys& keys) {
   // Either some replicas lag, or NOT FOUND came from nodes that never had the key.
   if (run.has("after", ResultKind::value) && run.has("after", ResultKind::not_found))
     run = read_after("70s");
+  if (std::string how = request_trials::invented_value(run, "after"); !how.empty()) return how;
   if (run.has("after", ResultKind::value)) return "it succeeded, but reads still returned a value";
   if (run.has("after", ResultKind::not_found)) return {};
   return "it succeeded, but a read of the deleted key got " + run.failure() +

@@ -54,8 +54,9 @@ class Listener final : public sim::TraceSink {
       out_.ended = halted->reason;
     if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) {
       out_.ended = failed->how;
-      out_.has_ended_well = failed->code == "exited" &&
-                            failed->details == program_failure(sim::exit_diagnosis(0, 0)).details;
+      out_.has_exited = failed->code == "exited";
+      out_.has_ended_well =
+          out_.has_exited && failed->details == program_failure(sim::exit_diagnosis(0, 0)).details;
     }
     if (!out_.ended.empty()) out_.ended_node = source.node;
   }

@@ -26,6 +26,7 @@ struct TrialRun {
   std::set<std::string> others{};                      // the nodes to which node-1 sent something
   std::string ended{};                                 // how the first program ended, if one did
   NodeId ended_node{};
+  bool has_exited = false;      // and was not killed by a signal
   bool has_ended_well = false;  // with status 0
   std::string refusal{};        // the client's last note on a request that did not succeed
   std::vector<std::pair<MonotonicTime, std::vector<NodeId>>> targets{};  // of each fault

@@ -47,6 +47,7 @@ std::string problems_of_checkup(const Job& job) {
 void report_checkup(sim::FuzzOptions& options, const FuzzCommand& command, const Job& job,
                     Outputs& outputs, ProgressLine& progress) {
   options.runs_checkup = command.runs_checkup;
+  options.runs_seeds = command.runs_seeds;
   options.reproduce_incident = [&](const std::string& incident) {
     return checkup_lines::command_of(incident, job, command.selection);
   };

@@ -58,6 +58,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   FuzzResult run() {
     replay_saved();
     run_checkup();
+    if (result_.record.stopped.empty() && !options_.runs_seeds)
+      result_.record.stopped = "only the checkup was requested";
     if (result_.record.stopped.empty()) run_seeds();
     const SeedTally all = checkup_.fill(tally_, result_.record);
     if (const FeatureSpace* const features = scenario_.features()) {

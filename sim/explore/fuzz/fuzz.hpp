@@ -77,6 +77,7 @@ struct FuzzOptions {
   std::optional<std::uint32_t> reseeds{};  // of a saved failure of an external system (reseeds.hpp)
   std::string shared_folder{};             // Its saved failures are replayed too. It may be empty.
   bool runs_checkup = false;               // if the scenario has one
+  bool runs_seeds = true;
   // Receives the results of the checkup in order. The trial is null unless the incident has run.
   std::function<void(const CheckupResult&, const Trial*)> on_incident = {};
   std::function<void(const CheckupRecord&)> on_checkup = {};  // when it has ended

@@ -324,7 +324,7 @@ std::string request_texts(const SystemOptions& options) {
   for (const char* const param : {"headers", "redis_user", "redis_password"})
     out += text_param(options, param);
   for (const RequestSpec* const spec : requests_of(options)) {
-    out += spec->command + spec->request + spec->token_default.value_or("");
+    out += spec->command + spec->input + spec->request + spec->token_default.value_or("");
     for (const auto& [name, value] : spec->headers) out += value;
   }
   if (const auto& s3 = options.requests.s3) out += s3->access_key + s3->secret_key + s3->region;

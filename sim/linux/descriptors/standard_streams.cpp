@@ -27,7 +27,7 @@ void Feed::push(std::string_view data) {
 
 Outcome Feed::read(GuestThread& thread, const Buffers& to, int flags) {
   const std::size_t size = std::min(size_of(to), bytes_.size());
-  if (size == 0) return size_of(to) == 0 ? Outcome(0) : wait_for(thread, flags);
+  if (size == 0) return size_of(to) == 0 || has_end_ ? Outcome(0) : wait_for(thread, flags);
   if (!copy_out(thread, to, std::string_view(bytes_).substr(0, size))) return -EFAULT;
   bytes_.erase(0, size);
   return static_cast<long>(size);
@@ -41,7 +41,8 @@ void Lines::end_line() {
 
 // A last line without a newline is reported when the program that the node started closes the file.
 void Lines::leave(const GuestProcess& process) {
-  if (process.parent_id == kInitProcess && !line_.empty() && reports_last_line_) end_line();
+  if (process.parent_id != kInitProcess || os_.is_being_destroyed()) return;
+  if (!line_.empty() && reports_last_line_) end_line();
 }
 
 Outcome Lines::write(GuestThread& thread, const Buffers& from, int /*flags*/) {

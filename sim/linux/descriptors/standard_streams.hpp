@@ -10,7 +10,7 @@
 
 namespace rejoin::sim::real {
 
-// Looks like one end of a pipe whose other end never closes and never fills up.
+// Looks like one end of a pipe that never fills up.
 class StandardStream : public OpenFile {
  public:
   StandardStream(Linux& os, int access_mode);
@@ -27,14 +27,20 @@ class StandardStream : public OpenFile {
 class Feed final : public StandardStream {
  public:
   explicit Feed(Linux& os) : StandardStream(os, O_RDONLY) {}
+  // It has these bytes, and then ends.
+  Feed(Linux& os, std::string all)
+      : StandardStream(os, O_RDONLY), bytes_(std::move(all)), has_end_(true) {}
   void push(std::string_view data);
 
-  [[nodiscard]] std::uint32_t readiness() override { return bytes_.empty() ? 0U : kReadable; }
+  [[nodiscard]] std::uint32_t readiness() override {
+    return bytes_.empty() && !has_end_ ? 0U : kReadable;
+  }
   [[nodiscard]] std::size_t waiting_bytes() const override { return bytes_.size(); }
   Outcome read(GuestThread& thread, const Buffers& to, int flags) override;
 
  private:
   std::string bytes_;
+  const bool has_end_ = false;
 };
 
 // Output, split into lines. They go to the reader if there is one, or else to the trace.

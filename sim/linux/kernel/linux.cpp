@@ -52,6 +52,7 @@ Linux::Linux(const LinuxOptions& options, FileSystem& files, Network& network,
 }
 
 Linux::~Linux() {
+  is_being_destroyed_ = true;
   kill_all();
 }
 

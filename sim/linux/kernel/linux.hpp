@@ -126,6 +126,8 @@ class Linux {
   // No thread runs again before kill_all, as after the end of the main program.
   void freeze() { is_over_ = true; }
   [[nodiscard]] bool is_frozen() const { return is_over_; }
+  // The run has ended by then, so nothing may be reported.
+  [[nodiscard]] bool is_being_destroyed() const { return is_being_destroyed_; }
   // Ends all processes as SIGKILL would, without telling the listener. `start` may follow.
   void kill_all();
   // As for Resident.
@@ -317,6 +319,7 @@ class Linux {
   std::uint64_t last_anonymous_inode_ = 10'000;
   int living_ = 0;  // threads
   bool is_over_ = false;
+  bool is_being_destroyed_ = false;
   std::function<void()> crash_;  // that waits for a system call
   std::uint64_t crash_key_ = 0;
   std::uint64_t calls_since_armed_ = 0;

@@ -40,7 +40,7 @@ Network::~Network() = default;
 void Network::attach(Linux& os) {
   os_ = &os;
   unix_names_ = std::make_unique<UnixNames>();
-  udp_ = std::make_unique<Udp>(*this);
+  udp_ = std::make_unique<Udp>(*this, entropy_);
   tcp_ = std::make_unique<Tcp>(os, *this, entropy_);
 }
 

@@ -2,6 +2,8 @@
 
 #include <cerrno>
 
+#include "model/random.hpp"
+
 namespace rejoin::sim::real {
 
 namespace {
@@ -14,9 +16,11 @@ bool addresses_overlap(const PortBinding& one, const PortBinding& other) {
 }  // namespace
 
 long PortTable::bind(PortBinding& binding) {
-  for (int left = ephemeral_.count; binding.local.port == 0; --left) {
-    if (left == 0) return -EADDRINUSE;
-    if (const std::uint16_t port = ephemeral_.at(++turn_); !is_used(port))
+  // Linux starts at a random offset too, so a restarted server does not get its old port back.
+  const std::uint64_t offset = binding.local.port == 0 ? mix(entropy_, ++turn_) >> 32U : 0;
+  for (unsigned tries = 0; binding.local.port == 0; ++tries) {
+    if (tries == ephemeral_.count) return -EADDRINUSE;
+    if (const std::uint16_t port = ephemeral_.at(offset + tries); !is_used(port))
       binding.local.port = port;
   }
   if (conflicts(binding)) return -EADDRINUSE;

@@ -39,9 +39,10 @@ struct PortBinding {
 
 class PortTable {
  public:
-  explicit PortTable(PortRange ephemeral) : ephemeral_(ephemeral) {}
+  PortTable(PortRange ephemeral, std::uint64_t entropy)
+      : ephemeral_(ephemeral), entropy_(entropy) {}
 
-  // Adds the binding, and chooses an unused ephemeral port if its port is 0. Returns 0 or
+  // Adds the binding, and draws an unused ephemeral port if its port is 0. Returns 0 or
   // -EADDRINUSE.
   long bind(PortBinding& binding);
   // Adds the binding without a check, for an accepted connection or a port chosen by connect.
@@ -56,6 +57,7 @@ class PortTable {
  private:
   std::multimap<std::uint16_t, const PortBinding*> bindings_;
   const PortRange ephemeral_;
+  const std::uint64_t entropy_;
   std::uint64_t turn_ = 0;
 };
 

@@ -91,8 +91,8 @@ class UdpSocket final : public InetSocket {
 // The bound UDP sockets of a machine.
 class Udp {
  public:
-  explicit Udp(Network& network)
-      : network_(network), ports_(network.lan().ephemeral_ports(network.self())) {}
+  Udp(Network& network, std::uint64_t entropy)
+      : network_(network), ports_(network.lan().ephemeral_ports(network.self()), entropy) {}
 
   void on_packet(const IpPacket& packet);
   // `report` goes back from the closed port to the sender. It quotes the start of the payload.

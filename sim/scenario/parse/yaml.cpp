@@ -343,6 +343,13 @@ std::optional<Tree> parse_override(const Override& change, Problems& problems) {
   if (is_request(text) && is_label(text.substr(0, text.find(' '))) &&
       text.find_first_of("0123456789", text.find(' ')) == text.find(':') + 1)
     return make_scalar(change.value, {source});
+  // The same goes for a colon or a `#` in a text that is plainly neither quoted nor a collection.
+  const bool takes_text =
+      is_any_of(change.path.substr(change.path.rfind('.') + 1),
+                {"program", "run", "input", "output", "null-if", "refused-if", "unknown-if"});
+  if (takes_text && text.find_first_of("\"'[{") != 0 && text.find_first_of(":#\n") != text.npos &&
+      !text.starts_with("pick:"))
+    return make_scalar(change.value, {source});
   return parse(source, with_joined_surrogates(change.value), problems);
 }
 

@@ -18,7 +18,7 @@ class Basics(InitCase):
         self.check_scenario("DM.PUT rejoin {key} {value}", "null-if: KEYNOTFOUND")
 
     def test_a_curl_command_that_does_not_fit_is_an_error(self):
-        for command, message in (("curl -F a=b localhost:8080/a", "the option `-F` is not supported"),
+        for command, message in (("curl --ntlm localhost:8080/a -d b", "the option `--ntlm` is not supported"),
                                  ("curl localhost:8081/a -d b", "does not listen on port 8081")):
             self.assertIn(message, self.init(2, f"{STORE} keyed", "--try", command))
 

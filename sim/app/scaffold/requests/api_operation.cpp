@@ -86,10 +86,15 @@ std::string line_of(const ApiOperation& operation) {
   std::string query;
   std::string body;
   Json json;
+  const std::string boundary = "--" + std::string(kFormBoundary);
   for (const ApiSlot& slot : operation.slots) {
     if (slot.place == Place::segment) path += '/' + slot.example;
     if (slot.example.empty() && !slot.is_fixed) continue;
-    if (slot.place == Place::query || slot.place == Place::form) {
+    if (slot.place == Place::form && operation.is_multipart) {
+      // RFC 7578.
+      body += boundary + "\r\nContent-Disposition: form-data; name=\"" + slot.name +
+              (slot.is_file ? "\"; filename=\"value" : "") + "\"\r\n\r\n" + slot.example + "\r\n";
+    } else if (slot.place == Place::query || slot.place == Place::form) {
       append_item(slot.place == Place::query ? query : body,
                   slot.name + (slot.example.empty() ? "" : '=' + slot.example), "&");
     }
@@ -106,6 +111,7 @@ std::string line_of(const ApiOperation& operation) {
     if (slot.place == Place::member_name && json.is_object())
       json = Json{{slot.example, json.front()}};
   }
+  if (operation.is_multipart) body += boundary + "--";
   if (!json.is_null()) body = spaced(json);
   const std::string start = operation.method + " :" + std::to_string(operation.port);
   if (operation.method == "grpc") return start + ' ' + operation.title + ' ' + body;
@@ -194,7 +200,7 @@ int fit_as_key(const ApiOperation& operation, std::size_t index,
   if (slot.place == Place::segment) out += (is_posted ? 3 : 6) - 3 * depth_of(operation, index);
   if (slot.place == Place::member_name)
     out += fit_of_name(operation.slots[index - 1], {"value", "val", "data"}) > 0 ? -5 : 5;
-  if (slot.place == Place::body) out -= 20;
+  if (slot.place == Place::body || slot.is_file) out -= 20;
   if (shared.contains(word_of(slot))) out += 8;
   return out;
 }
@@ -203,7 +209,7 @@ int fit_as_value(const ApiOperation& operation, std::size_t index,
                  const std::set<std::string>& shared) {
   const ApiSlot& slot = operation.slots[index];
   int out = fit_of_name(slot, {"value", "val", "data", "v", "content", "body", "text", "payload"});
-  if (slot.place == Place::body) out += 10;
+  if (slot.place == Place::body || slot.is_file) out += 10;
   if (slot.place == Place::member) out += slot.example.starts_with('"') ? 3 : 1;
   if (slot.place == Place::form) out += 3;
   if (slot.place == Place::segment) out -= 3 + 6 * depth_of(operation, index);
@@ -459,7 +465,12 @@ std::vector<std::string> related_requests(const std::string& request, Purpose pu
     words[2] = purpose == Purpose::read ? "GET" : "DELETE";
     out = {join(words, " ")};
   }
-  const sim::Tree map = request_map(request);
+  sim::Tree map = request_map(request);
+  if (sim::Tree* const headers = map.find("headers");
+      line.find(kFormBoundary) != std::string::npos && headers != nullptr) {
+    headers->erase("Content-Type");
+    if (headers->is_map() && headers->entries.empty()) map.erase("headers");
+  }
   for (std::string& each : out) {
     each = with_field("", field, each);
     for (const char* const kept : {"headers", "tls"}) {
@@ -471,6 +482,11 @@ std::vector<std::string> related_requests(const std::string& request, Purpose pu
 
 std::string with_slot(const std::string& request, const ApiSlot& slot) {
   using namespace api_operation;
+  if (std::string line = request_field(request, "request"); line.starts_with("grpc ")) {
+    if (slot.place != Place::member || !line.ends_with('}')) return {};
+    line.insert(line.size() - 1, ", " + Json(slot.name.substr(1)).dump() + ": " + slot.example);
+    return with_field(request, "request", line);
+  }
   ApiOperation operation = operation_of(request_field(request, "request"));
   const auto is_member = [](const ApiSlot& each) {
     return each.place == Place::member && !each.name.empty();

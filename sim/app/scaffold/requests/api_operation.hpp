@@ -13,6 +13,8 @@
 
 namespace rejoin::app {
 
+inline constexpr std::string_view kFormBoundary = "rejoin-boundary";
+
 enum class Purpose : std::uint8_t { write, read, remove };
 
 // A place in a request that may hold the key or the value.
@@ -22,6 +24,7 @@ struct ApiSlot {
   std::string name{};     // a JSON pointer for a member; empty for a literal segment of the path
   std::string example{};  // as it is sent, and thus JSON for a member; empty: it may be left out
   bool is_fixed = false;  // It holds neither the key nor the value.
+  bool is_file = false;   // The field of a multipart form is an uploaded file.
 };
 
 struct ApiOperation {
@@ -31,6 +34,7 @@ struct ApiOperation {
   std::vector<ApiSlot> slots{};
   std::map<std::string, std::string> headers{};
   std::optional<Purpose> shape{};  // gRPC: the purpose that its fields suggest
+  bool is_multipart = false;       // Its form is sent as multipart/form-data.
 
   // `target` is a path with an optional query.
   [[nodiscard]] static ApiOperation of_http(std::string method, std::uint16_t port,

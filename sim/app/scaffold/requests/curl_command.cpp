@@ -36,6 +36,7 @@ constexpr Option kOptions[] = {
     {0, "data-urlencode", true},
     {0, "json", true},
     {'T', "upload-file", true},
+    {'F', "form", true},
     {'G', "get", false},
     {'A', "user-agent", true},
     {'b', "cookie", true},
@@ -142,7 +143,10 @@ class Reader {
     if (is_get_ && !out_.body.empty())
       out_.target += (out_.target.find('?') == std::string::npos ? '?' : '&') + out_.body;
     if (is_get_) out_.body.clear();
-    if (out_.method.empty()) out_.method = is_upload_ ? "PUT" : out_.body.empty() ? "GET" : "POST";
+    if (!out_.parts.empty() && (is_get_ || !out_.body.empty()))
+      return tl::unexpected(std::string("`-F` cannot be combined with `-G` or with other data"));
+    const bool has_data = !out_.body.empty() || !out_.parts.empty();
+    if (out_.method.empty()) out_.method = is_upload_ ? "PUT" : has_data ? "POST" : "GET";
     if (!out_.is_https) out_.tls.clear();
     if (out_.tls.contains("verify")) out_.tls.erase("ca");
     // A simulated node has no public certificate.
@@ -180,6 +184,7 @@ class Reader {
   Done apply(std::string_view name, const std::string& value) {
     if (name == "url") return read_url(value);
     if (name == "header") return read_header(value);
+    if (name == "form") return read_part(value);
     if (name.starts_with("data") || name == "json") add_data(name, value);
     if (name == "request") out_.method = value;
     if (name == "request" && !is_any_of(value, {"GET", "PUT", "POST", "PATCH", "DELETE"}))
@@ -212,6 +217,19 @@ class Reader {
     }
     if (name == "json") out_.headers.emplace("Content-Type", "application/json");
     append_item(out_.body, value, name == "json" ? "" : "&");
+  }
+
+  Done read_part(const std::string& part) {
+    const std::size_t equals = part.find('=');
+    if (equals == 0 || equals >= part.size() - 1)
+      return tl::unexpected("the form field `" + part + "` is not NAME=VALUE or NAME=@FILE");
+    const std::string value = part.substr(equals + 1, part.find(';', equals) - equals - 1);
+    const bool is_read = value.starts_with('@') || value.starts_with('<');
+    out_.parts.push_back({.place = ApiSlot::Place::form,
+                          .name = part.substr(0, equals),
+                          .example = is_read ? "file" : value,
+                          .is_file = value.starts_with('@')});
+    return {};
   }
 
   Done read_header(const std::string& line) {
@@ -273,6 +291,10 @@ ApiOperation CurlCommand::operation() const {
   if (type != headers.end() &&
       (body.empty() || (type->second == "application/json" && body.starts_with('{'))))
     out.headers.erase(type->first);
+  if (parts.empty()) return out;
+  out.slots.insert(out.slots.end(), parts.begin(), parts.end());
+  out.is_multipart = true;
+  out.headers["Content-Type"] = "multipart/form-data; boundary=" + std::string(kFormBoundary);
   return out;
 }
 

@@ -15,6 +15,7 @@ struct CurlCommand {
   std::uint16_t port = 0;
   std::string target{};  // the path and the query
   std::string body{};
+  std::vector<ApiSlot> parts{};  // of a multipart form, which takes the place of the body
   std::map<std::string, std::string> headers{};
   bool is_https = false;
   std::map<std::string, std::string> tls{};  // the fields of that setting

@@ -21,7 +21,7 @@ bool is_setup(const CurlCommand& command, const std::vector<CurlCommand>& all) {
   const std::string path =
       '/' + std::string(trimmed(split_at(command.target, "?").front(), "/")) + '/';
   return is_any_of(command.method, {"PUT", "POST"}) && command.body.empty() &&
-         std::ranges::any_of(all, [&](const CurlCommand& other) {
+         command.parts.empty() && std::ranges::any_of(all, [&](const CurlCommand& other) {
            return other.target.starts_with(path) && !other.body.empty();
          });
 }

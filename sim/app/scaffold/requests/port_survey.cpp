@@ -48,7 +48,8 @@ bool is_of_s3(const RawReply& reply) {
   const auto has = [&reply](const char* part) {
     return reply.body.find(part) != std::string::npos;
   };
-  return std::ranges::any_of(reply.headers, is_its_header) ||
+  // A server that has an S3 port may send that header on its other ports too.
+  return (std::ranges::any_of(reply.headers, is_its_header) && has("<Error")) ||
          (has("<Error>") && (has("<Code>AccessDenied<") || has("<Code>NoSuchBucket<") ||
                              has("<Code>InvalidRequest<") || has("<Code>InvalidBucketName<")));
 }
@@ -66,7 +67,8 @@ void learn(const Question& question, const RawReply& reply, PortLook& out) {
       out.described.push_back(choices_in_openapi(reply.body, question.port));
   } else if (question.kind == RequestProtocol::redis) {
     out.is_redis = true;
-    out.described.push_back(choices_in_redis(reply.body, question.port));
+    if (reply.body.starts_with('['))
+      out.described.push_back(choices_in_redis(reply.body, question.port));
   } else {
     out.is_grpc = true;
     out.has_grpc_types = reply.status == "OK";
@@ -87,7 +89,8 @@ bool detect(const TrialRuns& trials, const std::vector<std::uint16_t>& ports, Po
   std::vector<Question> questions;
   // Binary requests come last, because a simple server may not survive them.
   for (const bool is_tls : {false, true}) {
-    for (const char* const form : {"GET :{}/openapi.json", "redis :{} COMMAND", "grpc :{} list"}) {
+    for (const char* const form :
+         {"GET :{}/openapi.json", "redis :{} PING", "redis :{} COMMAND", "grpc :{} list"}) {
       for (const std::uint16_t port : ports)
         questions.push_back(ask(probes, port, is_tls, fmt::format(fmt::runtime(form), port)));
     }

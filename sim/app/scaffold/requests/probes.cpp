@@ -40,8 +40,8 @@ Probes::Id Probes::add(const std::string& request, const std::string& key) {
   return id;
 }
 
-void Probes::pause() {
-  steps_ += "  - { after: 1s, wait: true }\n";
+void Probes::pause(Duration time) {
+  steps_ += "  - { after: " + to_text(time) + ", wait: true }\n";
 }
 
 TrialRun Probes::send(const SystemKeys& keys) {

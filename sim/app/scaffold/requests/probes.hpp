@@ -24,7 +24,7 @@ class Probes {
   // It has a new value. An empty request is a write through the scenario's driver or client.
   Id add(const std::string& request, const std::string& key = "key-1");
   // Lets replicas catch up before the next request.
-  void pause();
+  void pause(Duration time = 1s);
   // The run takes only `ready` and the settings of protocols from `keys`.
   TrialRun send(const SystemKeys& keys);
 

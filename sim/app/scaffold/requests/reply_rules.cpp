@@ -106,6 +106,9 @@ bool says_missing(std::string_view message) {
 std::string condition_on(const std::string& part, const std::string& text, const std::string& key) {
   const Texts lines = split_at(trimmed(text, " \r\n"), "\n");
   const auto telling = std::ranges::find_if(lines, says_missing);
+  // Any one line may also frame a value.
+  if (telling == lines.end() && lines.size() > 1)
+    return part + " ~ \\A\\s*" + pattern_for(trimmed(text, " \r\n"), key) + "\\s*\\z";
   const std::string line(trimmed(telling == lines.end() ? lines.front() : *telling, " \r"));
   const bool is_plain = !line.empty() && !is_any_of(line, {"null", "true", "false"}) &&
                         std::ranges::all_of(line, [](char c) {
@@ -172,7 +175,8 @@ bool is_success(const RawReply& reply, RequestProtocol kind) {
 }
 
 bool is_conflict(const RawReply& reply) {
-  return is_any_of(reply.status, {"409", "412", "428"});
+  return is_any_of(reply.status,
+                   {"409", "412", "428", "ALREADY_EXISTS", "FAILED_PRECONDITION", "ABORTED"});
 }
 
 std::vector<ValuePlace> places_of_value(const ReadSample& sample, RequestProtocol kind) {
@@ -248,8 +252,9 @@ std::vector<std::string> quoting_requests(const std::string& change, const std::
     std::string before =
         with_field(with_field(read, "encoding", std::string()), "output", token.output);
     before = with_field(before, "as", as);
-    Texts forms = {with_header(change, "If-Match", placeholder)};
-    for (const std::string& name : {'_' + bare, bare}) {
+    const bool is_grpc = request_kind(change) == RequestProtocol::grpc;
+    Texts forms = {is_grpc ? "" : with_header(change, "If-Match", placeholder)};
+    for (const std::string& name : is_grpc ? Texts{bare} : Texts{'_' + bare, bare}) {
       if (token.output.starts_with("header")) break;
       const std::string member =
           with_slot(change, {Place::member, '/' + name, '"' + placeholder + '"'});

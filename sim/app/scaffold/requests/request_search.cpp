@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 
 #include "model/text/strings.hpp"
 #include "sim/app/scaffold/requests/probes.hpp"
@@ -95,11 +96,10 @@ Study study(const TrialRuns& trials, const SystemKeys& keys, std::string read) {
   return {read, *probes.success(reads[0])};
 }
 
-// The write that quotes the key's version, or else the write as it is.
-std::string quoting_write(const TrialRuns& trials, const SystemKeys& keys, const RawReply& reply) {
+// The first of these writes that can replace a value.
+std::optional<std::string> first_overwrite(const TrialRuns& trials, const SystemKeys& keys,
+                                           std::span<const std::string> all) {
   const std::string& read = keys.at("read");
-  if (!request_field(keys.at("write"), "before").empty()) return keys.at("write");
-  const std::vector<std::string> all = quoting_requests(keys.at("write"), read, reply);
   Probes probes(trials, trials.cluster().nodes);
   std::vector<std::string> names;
   std::vector<Id> last(all.size());
@@ -111,10 +111,23 @@ std::string quoting_write(const TrialRuns& trials, const SystemKeys& keys, const
   }
   std::vector<Id> reads;
   for (const std::string& key : names) reads.push_back(probes.add(read, key));
-  if (!all.empty()) probes.send(keys);
+  probes.send(keys);
   for (std::size_t n = 0; n < all.size(); ++n) {
     if (probes.success(last[n]) != nullptr && has_value(probes.sample(reads[n], last[n]), read))
       return all[n];
+  }
+  return std::nullopt;
+}
+
+// The write that quotes the key's version, or else the write as it is.
+std::string quoting_write(const TrialRuns& trials, const SystemKeys& keys, const RawReply& reply) {
+  const std::string& read = keys.at("read");
+  if (!request_field(keys.at("write"), "before").empty()) return keys.at("write");
+  const std::vector<std::string> all = quoting_requests(keys.at("write"), read, reply);
+  // A field that a gRPC request does not have is an input error, which ends the whole run.
+  const std::size_t step = request_kind(read) == RequestProtocol::grpc ? 1 : all.size();
+  for (std::size_t n = 0; n < all.size(); n += step) {
+    if (auto found = first_overwrite(trials, keys, std::span(all).subspan(n, step))) return *found;
   }
   return keys.at("write");
 }

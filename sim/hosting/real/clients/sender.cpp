@@ -144,14 +144,15 @@ void Sender::run(const Shared& attempt, CommandExchange command) {
                       !attempt->form().rules.names(ReplyPart::Kind::errors);
   const auto errand = std::make_shared<Errand>(
       Errand{.command = attempt->form().name(), .is_quiet = true, .splits_errors = !merges});
-  supervisor_.run_now(errand, started, [this, attempt, errand] {
+  const auto done = [this, attempt, errand] {
     constexpr std::string_view kLineBreaks = "\r\n";
     if (!errand->has_started) return on_response(attempt, Response::unsent(errand->failure));
     on_response(attempt, response_of({.status = errand->exit_status,
                                       .failure = errand->failure,
                                       .output = std::string(trimmed(errand->output, kLineBreaks)),
                                       .errors = errand->errors}));
-  });
+  };
+  supervisor_.run_now(errand, started, done, std::move(command.input));
   if (attempt->patience == 0ns) return;
   node_.after(attempt->patience, [this, errand] { supervisor_.abort(errand); });
 }

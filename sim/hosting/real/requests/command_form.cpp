@@ -1,4 +1,6 @@
 // A command-line client as a request. Its exit status and its output are the reply.
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -36,24 +38,34 @@ std::size_t place_of_script(const std::vector<std::string>& words) {
   return has_script ? at : words.size();
 }
 
+// The first unquoted word that would make a shell build a pipeline or a list, or redirect a stream.
+std::string shell_operator_in(const std::string& command) {
+  static const re2::RE2 kQuoted(R"('[^']*'|"[^"]*"|\\.)");
+  static const re2::RE2 kOperator(R"((?:^|\s)(\|\|?|&&|<<<|<|2?>>?|2>&1)(?:\s|$))");
+  std::string bare = command;
+  re2::RE2::GlobalReplace(&bare, kQuoted, "_");
+  std::string out;
+  return re2::RE2::PartialMatch(bare, kOperator, &out) ? out : "";
+}
+
 class CommandForm final : public RequestForm {
  public:
-  CommandForm(Basis basis, std::string command)
-      : RequestForm(std::move(basis)), command_(std::move(command)) {}
+  CommandForm(Basis basis, std::string command, std::string input)
+      : RequestForm(std::move(basis)), command_(std::move(command)), input_(std::move(input)) {}
 
   [[nodiscard]] std::string command() const override { return command_; }
   [[nodiscard]] Exchange begin(std::span<const Invocation> invocations,
                                const Sending& /*sending*/) const override {
-    return CommandExchange{
-        .command = command_,
-        .fill = [values = values_of(invocations.front())](const std::string& word) {
-          return word.find(kOpening) == std::string::npos ? word
-                                                          : fill_word(unmarked(word), values);
-        }};
+    const Placeholders values = values_of(invocations.front());
+    const auto fill = [values](const std::string& word) {
+      return word.find(kOpening) == std::string::npos ? word : fill_word(unmarked(word), values);
+    };
+    return CommandExchange{.command = command_, .fill = fill, .input = fill_word(input_, values)};
   }
 
  private:
   const std::string command_;
+  const std::string input_;
 };
 
 }  // namespace
@@ -74,13 +86,19 @@ std::string marked_command(std::string_view command, const SystemOptions& system
   return out;
 }
 
-ParsedForm parse_command_form(RequestForm::Basis basis, std::string_view command) {
+ParsedForm parse_command_form(RequestForm::Basis basis, std::string_view command,
+                              std::string input) {
   using namespace command_form;
   const SystemOptions& system = *basis.options.system;
   std::string marked = marked_command(command, system);
   if (const std::string wrong = problem_of_words(marked, system); !wrong.empty())
     return tl::unexpected("has a wrong command: " + unmarked(wrong));
   const std::vector<std::string> words = split_words(marked).value();
+  if (const std::string found = shell_operator_in(marked); !found.empty()) {
+    return tl::unexpected("has `" + found +
+                          "`, but its command runs without a shell; give the standard input as "
+                          "`input`, or quote the word to pass it as an argument");
+  }
   const auto program = std::ranges::find_if_not(words, is_assignment);
   if (program == words.end() || program->find(kOpening) != std::string::npos)
     return tl::unexpected(std::string("needs a program at the start of its command"));
@@ -97,7 +115,10 @@ ParsedForm parse_command_form(RequestForm::Basis basis, std::string_view command
       basis.templates += placeholder;
     }
   }
-  return std::make_unique<CommandForm>(std::move(basis), std::move(marked));
+  basis.templates += ' ' + input;
+  // A client that reads lines may ignore one that does not end.
+  if (!input.empty() && !input.ends_with('\n') && input != "{value}") input += '\n';
+  return std::make_unique<CommandForm>(std::move(basis), std::move(marked), std::move(input));
 }
 
 // No exit status guarantees that a command has had no effect.

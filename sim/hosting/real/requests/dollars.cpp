@@ -20,10 +20,10 @@ struct Field {
 std::vector<Field> fields_of(const SystemOptions& options) {
   std::vector<Field> out = {{"headers", text_param(options, "headers")}};
   const auto add = [&out](const std::string& name, const RequestSpec& spec) {
-    out.push_back({name, spec.request + spec.command});
+    out.push_back({name, spec.request + spec.command + spec.input});
     for (const auto& [header, value] : spec.headers) out.push_back({name, value});
     for (const RequestSpec& each : spec.before)
-      out.push_back({name + ".before", each.request + each.command});
+      out.push_back({name + ".before", each.request + each.command + each.input});
   };
   add("write", options.requests.write);
   add("read", options.requests.read);

@@ -1,6 +1,7 @@
 // Commands in the Redis protocol (RESP2), and what their replies mean.
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <initializer_list>
 #include <memory>
 #include <sstream>
@@ -9,6 +10,8 @@
 #include <vector>
 
 #include "model/excerpt.hpp"
+#include "model/input_error.hpp"
+#include "model/listing.hpp"
 #include "model/text/strings.hpp"
 #include "sim/hosting/real/requests/request_form.hpp"
 
@@ -55,8 +58,10 @@ class Scan {
     if (rest_.empty()) return std::nullopt;
     Item out{.type = rest_.front()};
     if (std::string_view("+-:$*").find(out.type) == std::string_view::npos) return malformed();
-    const std::size_t end = rest_.substr(0, kLineMax).find("\r\n");
-    if (end == std::string_view::npos) return rest_.size() < kLineMax ? std::nullopt : malformed();
+    // A simple string may be a value, so only the limit of the whole reply applies to it.
+    const std::size_t most = out.type == '+' ? kReplyBytesMax : kLineMax;
+    const std::size_t end = rest_.substr(0, most).find("\r\n");
+    if (end == std::string_view::npos) return rest_.size() < most ? std::nullopt : malformed();
     out.text = rest_.substr(1, end - 1);
     rest_.remove_prefix(end + 2);
     if (out.type == '+' || out.type == '-') return out;
@@ -164,17 +169,51 @@ class Replies {
   const char* problem_ = nullptr;
 };
 
+using Words = std::vector<std::string>;
+
+std::string encoded(const Words& words, const Placeholders& values) {
+  std::string out = '*' + std::to_string(words.size()) + "\r\n";
+  for (const std::string& each : words) {
+    const std::string word = fill_word(each, values);
+    out += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+  }
+  return out;
+}
+
+// Why the reply to a command beside the main one is no success. Empty: it is one.
+std::string shortfall_of(const Words& words, const Whole& reply) {
+  bool is_short = reply.has_error();
+  // These return the numbers of copies that they got, for the numbers in their first arguments.
+  if (is_any_of(ascii_lower(words.front()), {"wait", "waitaof"})) {
+    const auto counts = reply.elements.empty() ? std::span(&reply, 1) : std::span(reply.elements);
+    for (std::size_t n = 0; n < counts.size() && !is_short; ++n) {
+      const auto wanted = parse_number<std::int64_t>(n + 1 < words.size() ? words[n + 1] : "");
+      is_short = !wanted || counts[n].item.type != ':' || counts[n].item.number < *wanted;
+    }
+  }
+  return is_short ? "the reply " + shown(reply.item) + " to " + excerpt(words.front()) : "";
+}
+
 class RedisForm final : public RequestForm {
  public:
-  RedisForm(Basis basis, std::vector<std::string> words)
+  // The commands are sent together on one connection. The reply to `main` is that of the request.
+  RedisForm(Basis basis, std::vector<Words> commands, std::size_t main)
       : RequestForm(std::move(basis)),
-        words_(std::move(words)),
+        commands_(std::move(commands)),
+        main_(main),
+        words_(commands_.at(main)),
         command_(ascii_lower(words_.front())) {}
 
   [[nodiscard]] Exchange begin(std::span<const Invocation> invocations,
                                const Sending& sending) const override {
     std::string bytes;
-    for (const Invocation& each : invocations) bytes += form_of(each).command(each);
+    for (const Invocation& each : invocations) {
+      const RedisForm& form = form_of(each);
+      if (invocations.size() > 1 && form.commands_.size() > 1)
+        throw InputError('`' + form.name() +
+                         "` has several commands, which no transaction can use");
+      for (const Words& words : form.commands_) bytes += encoded(words, form.values_of(each));
+    }
     if (invocations.size() > 1) bytes = "*1\r\n$5\r\nMULTI\r\n" + bytes + "*1\r\n$4\r\nEXEC\r\n";
     return StreamExchange{
         .request = prelude(sending.route) + bytes,
@@ -188,7 +227,8 @@ class RedisForm final : public RequestForm {
 
   // These commands change the state of their connection, or depend on its earlier commands.
   [[nodiscard]] bool can_share_connection() const override {
-    return !command_.ends_with("subscribe") && command_.find('{') == std::string::npos &&
+    return commands_.size() == 1 && !command_.ends_with("subscribe") &&
+           command_.find('{') == std::string::npos &&
            !is_any_of(command_, {"asking", "auth", "client", "hello", "monitor", "multi", "psync",
                                  "quit", "readonly", "replconf", "reset", "script", "select",
                                  "sync", "wait", "waitaof", "watch"});
@@ -211,18 +251,8 @@ class RedisForm final : public RequestForm {
   [[nodiscard]] std::size_t prelude_size(const Route& sent) const {
     return (options().auth.empty() ? 0U : 1U) + (sent.asking ? 1U : 0U);
   }
-  [[nodiscard]] static std::size_t reply_count(std::span<const Invocation> invocations) {
-    return invocations.size() == 1 ? 1 : invocations.size() + 2;
-  }
-
-  [[nodiscard]] std::string command(const Invocation& invocation) const {
-    const Placeholders values = values_of(invocation);
-    std::string out = '*' + std::to_string(words_.size()) + "\r\n";
-    for (const std::string& each : words_) {
-      const std::string word = fill_word(each, values);
-      out += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
-    }
-    return out;
+  [[nodiscard]] std::size_t reply_count(std::span<const Invocation> invocations) const {
+    return invocations.size() == 1 ? commands_.size() : invocations.size() + 2;
   }
 
   [[nodiscard]] std::optional<Response> read(const std::vector<Invocation>& invocations,
@@ -235,10 +265,23 @@ class RedisForm final : public RequestForm {
       if (!next) return Response::broken(kMalformed, true);
       if (n >= prelude_size(sent)) replies.push_back(*std::move(next));
     }
-    Response out = count > 1 ? response_of_exec(invocations, replies, sent)
-                             : response_for(invocations.front(), replies.front(), sent);
+    Response out = invocations.size() > 1
+                       ? response_of_exec(invocations, replies, sent)
+                       : response_of_commands(invocations.front(), replies, sent);
     // After a failed transaction or ASKING, the connection may still have their state.
     out.keeps_connection = out.is_complete && !sent.asking && scan.bytes_left() == 0;
+    return out;
+  }
+
+  // If another command fails, the main one has still run, but not as the request means it.
+  [[nodiscard]] Response response_of_commands(const Invocation& invocation,
+                                              const std::vector<Whole>& replies,
+                                              const Route& sent) const {
+    Response out = response_for(invocation, replies[main_], sent);
+    for (std::size_t i = 0; i < commands_.size() && !out.is_error; ++i) {
+      const std::string why = i == main_ ? "" : shortfall_of(commands_[i], replies[i]);
+      if (!why.empty()) return Response::broken(why, false);
+    }
     return out;
   }
 
@@ -375,7 +418,9 @@ class RedisForm final : public RequestForm {
     return std::nullopt;
   }
 
-  const std::vector<std::string> words_;
+  const std::vector<Words> commands_;
+  const std::size_t main_;
+  const Words& words_;         // of the main command
   const std::string command_;  // in lower case
 };
 
@@ -383,22 +428,34 @@ class RedisForm final : public RequestForm {
 }  // namespace redis_form
 
 ParsedForm parse_redis_form(RequestForm::Basis basis, std::string_view rest) {
-  std::vector<std::string> words;
+  std::vector<redis_form::Words> commands(1);
   for (rest = trimmed(rest, " \t\r\n"); !rest.empty(); rest = trimmed(rest, " \t\r\n")) {
     if (!rest.starts_with('\'')) {
-      words.push_back(take_word(rest));
+      std::string word = take_word(rest);
+      word == ";" ? void(commands.emplace_back()) : commands.back().push_back(std::move(word));
       continue;
     }
     const std::size_t end = rest.find('\'', 1);
     if (end == rest.npos ||
         (end + 1 < rest.size() && rest[end + 1] != ' ' && rest[end + 1] != '\n'))
       return tl::unexpected(std::string("has a word in single quotes that does not end with one"));
-    words.emplace_back(rest.substr(1, end - 1));
+    commands.back().emplace_back(rest.substr(1, end - 1));
     rest.remove_prefix(end + 1);
   }
-  if (words.empty())
+  if (std::ranges::any_of(commands, &redis_form::Words::empty))
     return tl::unexpected(std::string("names no command, as `redis :6379 GET {key}` does"));
-  return std::make_unique<redis_form::RedisForm>(std::move(basis), std::move(words));
+  const auto has_placeholder = [](const redis_form::Words& words) {
+    return std::ranges::any_of(placeholders_in(join(words, " ")), std::not_fn(is_variable));
+  };
+  if (std::ranges::count_if(commands, has_placeholder) > 1)
+    return tl::unexpected(
+        std::string("has placeholders in several commands; only one may have any"));
+  const auto is_multi = [](const auto& words) { return ascii_lower(words.front()) == "multi"; };
+  if (commands.size() > 1 && std::ranges::any_of(commands, is_multi))
+    return tl::unexpected(std::string("has MULTI among its commands; use a script instead"));
+  const auto main = std::ranges::find_if(commands.begin(), commands.end() - 1, has_placeholder);
+  const auto index = static_cast<std::size_t>(main - commands.begin());
+  return std::make_unique<redis_form::RedisForm>(std::move(basis), std::move(commands), index);
 }
 
 }  // namespace rejoin::sim::real

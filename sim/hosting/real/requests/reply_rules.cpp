@@ -295,6 +295,15 @@ class Reading {
                                                             : unusable(no_match());
   }
 
+  // Interactive clients report a failed statement, and still exit with 0.
+  [[nodiscard]] std::string printed_error() const {
+    static const re2::RE2 kLine(R"((?im)^([^\w\n]*(?:error|err|fatal)\b.*))");
+    std::string out;
+    if (protocol() == Protocol::command && has_effect(invocation_.intent) && !reader_.is_object())
+      re2::RE2::PartialMatch(response_.errors + '\n' + reader_.text(), kLine, &out);
+    return out;
+  }
+
   Reply acknowledgement() {
     if (output_) {
       const Datum part = found().value_or(Datum());
@@ -306,6 +315,8 @@ class Reading {
                reader_.is_object() && reports_failure(reader_.document().value_or(Datum()))) {
       return Reply::inconclusive(invocation_.intent,
                                  response_.why + ", with an error in the reply");
+    } else if (const std::string line = printed_error(); !line.empty()) {
+      return Reply::inconclusive(invocation_.intent, response_.why + ", after " + shown(line));
     }
     Reply out = meaning(Meaning::success);
     if (invocation_.intent == Intent::probe) out.answer->value = reader_.text();

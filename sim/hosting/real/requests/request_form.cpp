@@ -36,7 +36,7 @@ ParsedForm parse_text(const RequestSpec& spec, FormOptions options) {
   if (!spec.command.empty()) {
     options.has_tls = false;
     return parse_command_form({.protocol = Protocol::command, .options = std::move(options)},
-                              spec.command);
+                              spec.command, spec.input);
   }
   std::string_view rest = spec.request;
   const std::string first = take_word(rest);
@@ -86,7 +86,7 @@ RequestSpec without(RequestSpec spec, const std::string& token) {
       {",\\s*" + member, ""},
       {member + "\\s*,?", ""}};
   for (const auto& [pattern, rest] : removals) {
-    for (std::string* const text : {&spec.request, &spec.command})
+    for (std::string* const text : {&spec.request, &spec.command, &spec.input})
       re2::RE2::GlobalReplace(text, pattern, rest);
   }
   for (auto& [name, text] : spec.headers) {

@@ -2,7 +2,7 @@
 //
 //   GET :9000/kv/{key}                       HTTP/1.1; the text after the path is the body
 //   s3 :9000 GET bucket/{key}                the same, signed
-//   redis :6379 SET {key} {value}
+//   redis :6379 SET {key} {value} ; WAIT 1 100
 //   grpc :2379 kv.Store/Get {"key": {key}}
 //   run: ./client get {key}
 //
@@ -71,6 +71,7 @@ struct CommandExchange {
   std::string command{};  // as a scenario has it, with marks in place of the request's placeholders
   // Replaces those marks in one argument.
   std::function<std::string(const std::string& argument)> fill{};
+  std::string input{};  // for its standard input
 };
 // A Response is known without asking the server.
 using Exchange = std::variant<StreamExchange, GrpcExchange, CommandExchange, Response>;
@@ -173,7 +174,8 @@ using ParsedForm = tl::expected<std::unique_ptr<RequestForm>, std::string>;
 [[nodiscard]] ParsedForm parse_s3_form(RequestForm::Basis basis, std::string_view rest);
 [[nodiscard]] ParsedForm parse_redis_form(RequestForm::Basis basis, std::string_view rest);
 [[nodiscard]] ParsedForm parse_grpc_form(RequestForm::Basis basis, std::string_view rest);
-[[nodiscard]] ParsedForm parse_command_form(RequestForm::Basis basis, std::string_view command);
+[[nodiscard]] ParsedForm parse_command_form(RequestForm::Basis basis, std::string_view command,
+                                            std::string input);
 // The command as CommandExchange has it.
 [[nodiscard]] std::string marked_command(std::string_view command, const SystemOptions& system);
 

@@ -201,6 +201,7 @@ class Parser {
     if (found == options_.requests.functions.end() || spec.empty() ||
         spec != RequestSpec{.request = found->second.request,
                             .command = found->second.command,
+                            .input = found->second.input,
                             .before = {}})
       return;
     spec = found->second;

@@ -417,7 +417,7 @@ void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<vo
 }
 
 void Supervisor::run_now(const std::shared_ptr<Errand>& errand, const Command& command,
-                         std::function<void()> done) {
+                         std::function<void()> done, std::string input) {
   errand->pattern = node_.pattern_of(errand->pattern);
   errand->mask = node_.mask();
   const auto stream_to = [this, errand](std::string& all) {
@@ -438,7 +438,9 @@ void Supervisor::run_now(const std::shared_ptr<Errand>& errand, const Command& c
   const auto output = stream_to(errand->output);
   const auto pid = node_.os().spawn(
       command,
-      {.output = output, .errors = errand->splits_errors ? stream_to(errand->errors) : output});
+      {.input = input.empty() ? nullptr : std::make_shared<Feed>(node_.os(), std::move(input)),
+       .output = output,
+       .errors = errand->splits_errors ? stream_to(errand->errors) : output});
   errand->has_started = pid.has_value();
   if (pid) return void(errands_.emplace(*pid, Running{errand, std::move(done)}));
   errand->failure = "a failure to start it: " + pid.error();

@@ -53,7 +53,7 @@ class Supervisor final : public Operable {
   // Within an event of the node. `done` is not called if the errand is aborted.
   void run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done = {});
   void run_now(const std::shared_ptr<Errand>& errand, const Command& command,
-               std::function<void()> done);
+               std::function<void()> done, std::string input = {});
   void note_probe(std::string outcome) { last_probe_ = std::move(outcome); }
   // The node stops leading when that process group ends.
   void note_leading(int group) { leading_group_ = group; }

@@ -43,7 +43,7 @@ Tcp::Tcp(Linux& os, Network& network, std::uint64_t entropy)
       network_(network),
       entropy_(entropy),
       port_cursor_(mix(entropy, 0) >> 32U),
-      ports_(network.lan().ephemeral_ports(network.self())) {}
+      ports_(network.lan().ephemeral_ports(network.self()), mix(entropy, IPPROTO_TCP)) {}
 
 std::shared_ptr<Socket> Tcp::make_socket(int family) {
   return std::make_shared<TcpSocket>(os_, std::make_shared<ControlBlock>(*this, family));

@@ -39,6 +39,16 @@ bool knows_leader(const Schedule& schedule) {
   return is_builtin_store(schedule) || has_leader_probe(schedule.cluster);
 }
 
+// The nodes that run from the start, and are no replicas.
+std::vector<NodeId> other_nodes(const ClusterOptions& cluster) {
+  std::vector<NodeId> out = lasting_nodes(cluster);
+  std::erase_if(out, [&cluster](NodeId node) {
+    const Role* const role = role_of(cluster, node);
+    return role == nullptr || role->holds_data || !is_initial_member(cluster, node);
+  });
+  return out;
+}
+
 const std::vector<Condition> kConditions = {
     {"leader", [](const Schedule& schedule, const Nemesis&) { return knows_leader(schedule); },
      "the system does not say which node leads", "set `cluster.system.leader` if it has one"},
@@ -49,6 +59,11 @@ const std::vector<Condition> kConditions = {
        return schedule.cluster.system.sharding.leave != RequestSpec{};
      },
      "the system has no request for a drain", "set `cluster.system.leave`"},
+    {"other-roles",
+     [](const Schedule& schedule, const Nemesis&) {
+       return !other_nodes(schedule.cluster).empty();
+     },
+     "all nodes hold data", "describe a proxy or a coordinator in `cluster.roles`"},
     {"large-values",
      [](const Schedule&, const Nemesis& nemesis) { return nemesis.value_bytes != 0; },
      "all values are short", "set `nemesis.value-size`"}};
@@ -108,6 +123,7 @@ class Fitter {
     groups_["last-half"] = {members_.end() - half, members_.end()};
     groups_["all-but-last"] = {members_.begin(), members_.end() - 1};
     groups_["all-nodes"] = members_;
+    groups_["other-nodes"] = other_nodes(cluster);
     for (const NodeId node : members_) {
       if (!serves(node)) non_servers_.insert(to_name(node));
     }
@@ -194,7 +210,7 @@ class Fitter {
         is_list ? std::ssize(over.items) : parse_integer(over.text).value_or(0);
     if (times < 1 || times > kTimesMax) {
       wrong(in_, over, "for-each",
-            "all-nodes, all-but-last, last-half, a number up to 100, or a list of as many values");
+            "a group such as all-nodes, a number up to 100, or a list of as many values");
       return {};
     }
     std::vector<Tree> out = over.items;
@@ -205,6 +221,7 @@ class Fitter {
   std::vector<Tree> repeated(const Tree& step) {
     if (step.find("for-each") == nullptr) return {step};
     const std::vector<Tree> items = items_of(*step.find("for-each"));
+    const bool over_others = step.find("for-each")->text == "other-nodes";
     const Tree* const steps = step.find("steps");
     const Tree* const label = step.find("label");
     if (steps == nullptr || !steps->is_list() ||
@@ -221,8 +238,9 @@ class Fitter {
       replace_in_text(copy, "each-value", items[turn].text);
       const auto node =
           std::ranges::find(members_, items[turn].text, [](NodeId id) { return to_name(id); });
+      if (node != members_.end() || over_others)
+        replace_in_text(copy, "each-node", items[turn].text);
       if (node != members_.end()) {
-        replace_in_text(copy, "each-node", to_name(*node));
         replace_in_text(copy, "next-node",
                         to_name(node + 1 != members_.end() ? node[1] : members_.front()));
       }

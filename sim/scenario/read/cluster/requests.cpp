@@ -126,6 +126,7 @@ Form<RequestSpec> with_common_rows(const Form<RequestSpec>& more) {
           "METHOD BUCKET/KEY BODY"),
       text_row<&RequestSpec::command>("run",
                                       "A command that runs on the node, instead of `request`"),
+      text_row<&RequestSpec::input>("input", "The standard input of `run`, with placeholders"),
       {"headers", "headers",
        "Headers of this request, as a map or as lines; the value `none` removes a common header",
        by<read_headers>, headers_tree},
@@ -212,6 +213,8 @@ void check_request(ReadContext& in, const Tree& map, const std::string& name,
       in.problems.add(entry.value.mark, "`" + entry.key + "` applies only to `request` and `run`");
     } else if (!spec.command.empty() && (key == "headers" || key == "tls")) {
       in.problems.add(entry.mark, "`" + key + "` applies only to `request`, not to `run`");
+    } else if (spec.command.empty() && key == "input") {
+      in.problems.add(entry.mark, "`input` applies only to `run`", "put a body into `request`");
     }
   }
 }

@@ -72,6 +72,9 @@ TEST_CASE("replicas form a role, and the store comes first") {
   CHECK(
       roles_of(simple("master fs master, volume1 fs volume, volume2 fs volume, filer fs filer")) ==
       "volume: volume1 volume2; fs: master; filer: filer");
+  CHECK(roles_of(simple("master1 fs -v=1 master -peers -dir, master2 fs -v=1 master -peers -dir, "
+                        "s3 fs -v=9 s3 -filer")) == "fs: master1 master2; helper: s3");
+  CHECK(roles_of(simple("master kv primary --new, n2 kv replica --join")) == "master n2");
   CHECK(roles_of(simple("node1 kv start, node2 kv start, init kv init")) ==
         "kv: node1 node2; init once: init");
 }

@@ -452,5 +452,45 @@ TEST_CASE("a field that cannot apply to a request is an input error") {
   }
 }
 
+TEST_CASE("a Redis request of several commands succeeds only if all of them do") {
+  const RequestSpec waits = spec_of_request("redis :80 SET {key} {value} ; WAIT 2 100");
+  CHECK(outcome(waits, Intent::write, "+OK\r\n:2\r\n") == "ok");
+  CHECK(outcome(waits, Intent::write, "+OK\r\n:1\r\n") == "unknown");
+  CHECK(outcome(waits, Intent::write, "+OK\r\n-ERR unknown command\r\n") == "unknown");
+  CHECK(outcome(waits, Intent::write, "+OK\r\n") == "unknown");
+  CHECK(outcome(waits, Intent::write, "-READONLY no\r\n-ERR replica\r\n") == "refused");
+  CHECK(outcome(waits, Intent::write, "-MOVED 1 m:81\r\n:0\r\n") == "to m:81");
+  const RequestSpec syncs = spec_of_request("redis :80 SET {key} {value} ; WAITAOF 1 1 100");
+  CHECK(outcome(syncs, Intent::write, "+OK\r\n*2\r\n:1\r\n:1\r\n") == "ok");
+  CHECK(outcome(syncs, Intent::write, "+OK\r\n*2\r\n:1\r\n:0\r\n") == "unknown");
+  const RequestSpec selects = spec_of_request("redis :80 SELECT 1 ; GET {key}");
+  CHECK(outcome(selects, Intent::read, "+OK\r\n$-1\r\n") == "absent");
+  CHECK(outcome(selects, Intent::read, "-ERR no such database\r\n$-1\r\n") == "refused");
+  const auto quoted = parsed_form(spec_of_request("redis :80 GET ';'"));
+  CHECK(request_of(plain_invocation(*quoted, Intent::read, "k")) ==
+        "*2\r\n$3\r\nGET\r\n$1\r\n;\r\n");
+}
+
+TEST_CASE("a simple string of Redis may be as long as any value") {
+  const std::string value = kValue + std::string(100'000, '.');
+  const auto form = parsed_form(spec_of_request("redis :80 GET {key}"));
+  CHECK(outcome_of(reply_to_bytes({plain_invocation(*form, Intent::read, "k")}, kRoute,
+                                  '+' + value + "\r\n", StreamState::open, 4'096)) == '=' + value);
+}
+
+TEST_CASE("a command that prints an error and exits with 0 has not acknowledged its write") {
+  RequestSpec spec{.command = "./put {key} {value}", .before = {}};
+  const auto printing = [&spec](const char* output, const char* errors) {
+    return outcome(spec, Intent::write,
+                   CommandResult{.status = 0, .output = output, .errors = errors});
+  };
+  CHECK(printing("", "Error: the key exists") == "unknown");
+  CHECK(printing("---\n- error: not the leader", "") == "unknown");
+  CHECK(printing("(error) READONLY", "") == "unknown");
+  CHECK(printing("0 errors", "Warning: a password on the command line") == "ok");
+  spec.output = "Done";
+  CHECK(printing("Done", "error: the first node is down, trying the next") == "ok");
+}
+
 }  // namespace
 }  // namespace rejoin::sim::real::reply_rules_test

@@ -1,0 +1,15 @@
+// Whether an incident of the checkup has happened as its story tells it.
+#pragma once
+
+#include <string>
+
+#include "model/run_record.hpp"
+#include "model/schedule.hpp"
+
+namespace rejoin::sim {
+
+// A story in which a replica is down while the others get writes tests its repair only if one of
+// those writes succeeds. Returns a clause if none did, and otherwise an empty text.
+[[nodiscard]] std::string unmet_premise(const Schedule& schedule, const RunRecord& record);
+
+}  // namespace rejoin::sim

@@ -1,0 +1,118 @@
+"""habit_store.py HABIT [ARGUMENT...]: in-memory stores with habits that public stores have.
+
+The HTTP habits listen on port 8080, and `shards` and `terse` speak the Redis protocol on port 6379.
+"""
+
+import contextlib
+import os
+import socket
+import sys
+import time
+
+habit, *arguments = sys.argv[1:]
+data, started = {}, time.monotonic()
+
+
+def ask(host, method, path, body=b""):
+    with socket.create_connection((host, 8080), 0.5) as peer:
+        peer.sendall(f"{method} {path} HTTP/1.1\r\nCopy: 1\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body)
+        head, _, reply = peer.makefile("rb").read().partition(b"\r\n\r\n")
+    return int(head.split()[1]), reply
+
+
+def answer(method, path, headers, body):
+    if habit == "gateway":
+        return ask(arguments[0], method, path, body)
+    if path == "/form":
+        data["formed"] = b""
+    if habit == "formed" and method != "GET" and "formed" not in data or habit == "late" and time.monotonic() < started + 20:
+        return 503, b""
+    if method == "GET":
+        return (200, data[path]) if path in data else (404, b"")
+    if habit == "uploads" and method == "POST":
+        boundary = headers["content-type"].partition("boundary=")[2].encode()
+        part = body.split(b"--" + boundary)[1]
+        if b'name="file"; filename=' not in part:
+            return 400, b""
+        body = part.partition(b"\r\n\r\n")[2].removesuffix(b"\r\n")
+    for peer in [] if "copy" in headers else arguments:
+        # `strict` refuses a write unless all of its peers have it, and keeps its data in a file.
+        with contextlib.suppress(() if habit == "strict" else OSError):
+            ask(peer, method, path, body)
+    if method == "DELETE":
+        data.pop(path, None)
+    elif habit != "write-once" or path not in data:
+        data[path] = body
+    if habit == "strict":
+        with open("/data/log", "a") as log:
+            log.write(f"{path} {body.decode()}\n")
+    return 200, b""
+
+
+def serve_http(file):
+    method, path, _ = file.readline().decode().split()
+    lines = (line.decode().strip().partition(": ") for line in iter(lambda: file.readline().strip(), b""))
+    headers = {name.lower(): value for name, _, value in lines}
+    try:
+        status, body = answer(method, path, headers, file.read(int(headers.get("content-length", 0))))
+    except OSError:
+        status, body = 503, b""
+    file.write(f"HTTP/1.0 {status} X\r\nx-amz-request-id: 1\r\n\r\n".encode() + body)
+
+
+def execute(name, words, state):
+    """With `shards`, node-1 and node-2 lead a shard each, and node-3 and node-4 are their replicas."""
+    if name in ("PING", "READONLY"):
+        state.add(name)
+        return "+OK"
+    if name not in ("GET", "SET", "DEL", "COPY"):
+        return None if habit == "terse" else "-ERR unknown command"
+    if habit == "shards" and name != "COPY":
+        number, primary = int(arguments[0]), sum(words[0].encode()) % 2 + 1
+        if number != primary and not (number == primary + 2 and name == "GET" and "READONLY" in state):
+            return f"-MOVED 1 10.0.0.{primary}:6379"
+        if name != "GET":
+            copy = ["COPY", *words]
+            with contextlib.suppress(OSError), socket.create_connection((f"node-{number + 2}", 6379), 0.5) as replica:
+                replica.sendall((f"*{len(copy)}\r\n" + "".join(f"${len(each)}\r\n{each}\r\n" for each in copy)).encode())
+                replica.recv(9)
+    if name == "GET":
+        return "$-1" if data.get(words[0]) is None else f"+{data[words[0]]}"
+    data[words[0]] = words[1] if len(words) > 1 else None
+    return "+OK"
+
+
+def serve_redis(file):
+    state = set()
+    while count := int(file.readline()[1:]):
+        name, *words = [file.read(int(file.readline()[1:]) + 2)[:-2].decode() for _ in range(count)]
+        if (reply := execute(name, words, state)) is None:
+            return
+        file.write(f"{reply}\r\n".encode())
+        file.flush()
+        if name != "READONLY":
+            return
+
+
+def shell():
+    """A client that reads one statement, prints YAML, and exits with 0 even after an error."""
+    verb, key, *value = sys.stdin.read().split()
+    status, body = ask("localhost", verb, f"/{key}", "".join(value).encode())
+    print("---", f"- {body.decode() if status == 200 else 'null'}", "...", sep="\n")
+
+
+if habit == "shell":
+    sys.exit(shell())
+if habit == "form":
+    sys.exit(any(ask(node, "GET", "/form") is None for node in arguments))
+if habit == "joins" and os.environ.get("SEED"):
+    ask(os.environ["SEED"], "GET", "/")
+if habit == "strict" and os.path.exists("/data/log"):
+    with open("/data/log", "rb") as saved:
+        data = {path.decode(): value for path, value in map(bytes.split, saved)}
+is_redis = habit in ("shards", "terse")
+listener = socket.create_server(("", 6379 if is_redis else 8080))
+print("listening", end="", flush=True)
+while True:
+    with contextlib.suppress(OSError, ValueError), listener.accept()[0] as client, client.makefile("rwb") as stream:
+        (serve_redis if is_redis else serve_http)(stream)

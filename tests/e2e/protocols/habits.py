@@ -1,0 +1,125 @@
+"""habits.py REJOIN [CLASS]: `init` and the checkup give true results for stores with common habits."""
+
+import json
+import shutil
+import unittest
+from pathlib import Path
+
+from init_support import ROOT, InitCase, system
+
+STORE = "/usr/bin/python3 -S habit_store.py"
+PLAIN = system("write=PUT :8080/{key} {value}", "read=GET :8080/{key}")
+PAIR = ["--set", "cluster.nodes=2"]
+
+
+class HabitCase(InitCase):
+    def setUp(self):
+        super().setUp()
+        shutil.copy(Path(__file__).with_name("habit_store.py"), self.folder)
+
+    def checkup(self, status, incident, cluster):
+        """Returns the result of a checkup that has one standard incident, and a healthy one."""
+        names = [each.stem.partition("-")[2] for each in (ROOT / "scenarios/servers/incidents").glob("*.yaml")]
+        others = "".join(f", {name}: false" for name in names if name != incident)
+        healthy = "healthy: { checkup: true, timeline: [{ write: key-1 }] }"
+        (self.folder / "one.yaml").write_text(
+            f"format: 1\nextends: builtin:servers/linearizable.yaml\ncluster: {cluster}\n"
+            f"nemesis: {{ tolerates: [kills] }}\nincidents: {{ standard: true{others}, {healthy} }}\n")
+        words = ["fuzz", "one.yaml", "--runs=0", "--no-shrink", "--reseeds=0", "--out=json=out.json"]
+        self.rejoin(status, *words)
+        report = json.loads((self.folder / "out.json").read_text())
+        return next(each for each in report["checkup"] if each["name"] == incident)
+
+
+class Requests(HabitCase):
+    def test_a_redis_port_need_not_answer_command_and_may_return_long_simple_strings(self):
+        self.assertIn("6379 (Redis)", self.init(0, f"{STORE} terse"))
+        self.check_scenario("redis :6379 DEL {key}")
+
+    def test_an_upload_is_derived_from_a_form_and_a_header_alone_is_not_s3(self):
+        output = self.init(0, f"{STORE} uploads", "--try", "curl -F file=@report.pdf localhost:8080/report.pdf")
+        self.assertIn("8080 (HTTP)", output)
+        self.check_scenario("multipart/form-data", 'read: "GET :8080/{key}"')
+
+    def test_a_client_may_read_its_standard_input_and_frame_its_output(self):
+        client = [f"{name}.run={STORE} shell" for name in ("write", "read")]
+        inputs = system(*client, "write.input=PUT {key} {value}", "read.input=GET {key}",
+                        f"remove={{ run: {STORE} shell, input: 'DELETE {{key}}' }}")
+        self.init(0, f"{STORE} plain", *inputs)
+        self.check_scenario("^- (.*)$")
+        wrong = system("read.output=^- (.*)$", "read.null-if=reply ~ Value: none")
+        self.assertIn("for a missing key, `read` returned the value `null`", self.init(1, f"{STORE} plain", *inputs, *wrong))
+
+    def test_a_pipe_in_a_request_is_an_error(self):
+        piped = system(f"write.run=echo PUT {{key}} {{value}} | {STORE} shell", "read=GET :8080/{key}")
+        self.assertIn("has `|`, but its command runs without a shell", self.init(2, f"{STORE} plain", *piped))
+
+    def test_overwrites_without_an_effect_are_reported(self):
+        self.assertIn("reads still returned the first value", self.init(1, f"{STORE} write-once", *PLAIN))
+
+
+class Clusters(HabitCase):
+    def test_a_cluster_may_listen_long_before_it_serves(self):
+        self.init(0, f"{STORE} late {{others}}", *PAIR, *PLAIN)
+        self.assertRegex(self.scenario(), r"(?s)remove: .*from: 2\ds")
+
+    def test_a_command_that_ends_sets_the_cluster_up(self):
+        nodes = [f"--node={STORE} formed node-2", f"--node={STORE} formed node-1", f"--node={STORE} form node-1 node-2"]
+        self.assertIn("runs once, to set the cluster up", self.rejoin(0, "init", *nodes, *PLAIN))
+        self.assertIn("one-shot: true", self.scenario())
+
+    def test_a_server_that_ends_is_still_an_error(self):
+        self.assertIn("node-2: it ended", self.rejoin(2, "init", "--node=sleep 999", "--node=sleep 1", "--node=sleep 999"))
+
+    def test_a_node_that_exits_without_its_seed_is_started_again(self):
+        nodes = [f"--node={STORE} joins node-2", f"--node=SEED=node-1 {STORE} joins node-1"]
+        self.assertIn("node-2 exits if it starts while its peers are down", self.rejoin(0, "init", *nodes, *PLAIN))
+        self.assertIn("restart: on-failure", self.scenario())
+        self.init(0, f"{STORE} plain {{others}}", *PAIR, *PLAIN)
+        self.assertNotIn("restart:", self.scenario())
+
+    def test_the_replicas_of_redirecting_shards_are_read(self):
+        self.init(0, f"{STORE} shards {{number}}", "--set", "cluster.nodes=4", "--consistency", "eventual")
+        for part in "replication: 2", "READONLY ; GET {key}", "not-owner: MOVED":
+            self.assertIn(part, self.scenario())
+        output = self.rejoin(1, "run", "scenario.yaml", "--set", "incident=missed-writes", "--set", "limits.settle=5s")
+        self.assertIn("violated replicas-converge", output)
+
+
+class Checkup(HabitCase):
+    REQUESTS = 'read: "GET :8080/{key}", write: "PUT :8080/{key} {value}"'
+
+    def test_the_store_behind_a_gateway_is_killed_too(self):
+        result = self.checkup(1, "other-roles", f"""{{ roles: {{
+            gate: {{ nodes: 1, program: {STORE} gateway node-2, {self.REQUESTS} }},
+            store: {{ nodes: 1, data: false, program: {STORE} plain }} }} }}""")
+        self.assertEqual(result["outcome"], "fail")
+
+    def test_an_outage_without_a_successful_write_is_vacuous(self):
+        cluster = f'{{ nodes: 2, system: {{ program: "{STORE} strict {{others}}", {self.REQUESTS} }} }}'
+        self.assertEqual(self.checkup(0, "missed-overwrites", cluster)["outcome"], "vacuous")
+
+    def test_no_seeds_are_only_for_a_file_with_a_checkup(self):
+        self.assertIn("has none", self.rejoin(2, "fuzz", "partition-rejoin", "--runs", "0"))
+
+    def test_a_search_says_why_its_setup_failed(self):
+        (self.folder / "setup.yaml").write_text(
+            "format: 1\ntimeline: [{ write: key-1 }]\ncluster:\n  nodes: 1\n  setup: ['true']\n"
+            f"""  system: {{ program: "sh -c 'echo fatal: no licence; exit 3'", {self.REQUESTS} }}\n""")
+        self.assertRegex(self.rejoin(2, "fuzz", "setup.yaml", "--seeds", "1..2"), r"setup error.* Why: .*no licence")
+
+
+class Kernel(HabitCase):
+    def test_a_restarted_server_gets_another_ephemeral_port(self):
+        (self.folder / "bind.py").write_text(
+            "import socket, time\nprint('port', socket.create_server(('', 0)).getsockname()[1], flush=True)\ntime.sleep(99)\n")
+        (self.folder / "ports.yaml").write_text(
+            "format: 1\ncluster: { nodes: 1, system: { program: /usr/bin/python3 -S bind.py } }\ncheck: [programs-behave]\n"
+            "timeline: [{ at: 2s, crash: node-1, for: 1s }, { at: 5s, crash: node-1, for: 1s }, { at: 8s, wait: true }]\n")
+        words = self.rejoin(0, "run", "ports.yaml", "--trace", "kind=logged").replace("}", " ").split()
+        ports = {after for word, after in zip(words, words[1:], strict=False) if word.endswith("port")}
+        self.assertEqual(len(ports), 3, ports)
+
+
+if __name__ == "__main__":
+    unittest.main()
