@@ -17,13 +17,13 @@ namespace {
 constexpr std::string_view kFolder = "examples/";
 constexpr std::string_view kInstall = "# Install: ";
 
-// The first guide that runs the command that copies this example.
+// The first page that runs the command that copies this example, or else the guide for any server.
 std::string guide_of(const std::string& name) {
   for (const auto& [page, text] : sim::embedded_files(manual_data())) {
-    if (page.starts_with("guides/") && text.find("$ rejoin init --example " + name) != text.npos)
+    if (text.find("$ rejoin init --example " + name) != text.npos)
       return std::string(page.substr(0, page.rfind('.')));
   }
-  return "topics";
+  return "guides/servers";
 }
 
 }  // namespace
