@@ -1,7 +1,7 @@
 """guides.py REJOIN [unittest arguments]: checks the output that the README and the manual show.
 
-Each page runs in its own scratch directory, on a terminal of 80 columns and without the
-repository's files. UPDATE_GOLDEN=1 rewrites the output in the pages, and
+Each page, or sequence of pages, runs in its own scratch directory, on a terminal of 80 columns and
+without the repository's files. UPDATE_GOLDEN=1 rewrites the output in the pages, and
 REJOIN_PAGES=REGEX selects pages by their paths. sim/manual/internals/contributing.md describes the
 conventions for files, commands and excerpts.
 """
@@ -12,6 +12,8 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 from excerpts import GAP, excerpt, masked, verdicts
@@ -20,12 +22,14 @@ from terminal import COLUMNS, Terminal, too_wide
 
 GUIDES = [MANUAL / "tutorial.md", MANUAL / "reference/causes.md", *sorted((MANUAL / "guides").glob("*.md"))]
 PAGES = [ROOT / "README.md", *sorted(MANUAL.rglob("*.md"))]
+# These pages follow one example, so each continues in the directory of the one before.
+SERVICE_STEPS = [
+    MANUAL / "guides" / name
+    for name in ("servers.md", "run-checkup.md", "read-failure.md", "confirm-fix.md", "ci.md", "compare-designs.md")
+]
 # A run of an unmodified program depends on the versions of its interpreter and libraries. The
-# output in these guides is generated too, but only its verdicts and exit statuses must match.
-HOST_DEPENDENT = {"clusters.md", "debug-servers.md", "eventual-store.md", "maelstrom.md", "servers.md",
-                  "sharded-service.md"}
-# In these guides, that applies only from a heading on.
-HOST_DEPENDENT_FROM = {"ci.md": "\n## Run it with your tests\n"}
+# output in these pages is generated too, but only its verdicts and exit statuses must match.
+HOST_DEPENDENT = {*SERVICE_STEPS, MANUAL / "guides/maelstrom.md", MANUAL / "reference/clusters.md"}
 OUTPUT_LINES_MIN = 3
 TIMEOUT_SECONDS = 300
 INVALID_INPUT = 2
@@ -42,10 +46,13 @@ def output_lines(page: str) -> list[str]:
     ]
 
 
-def host_independent_part(name: str, page: str) -> str:
-    if name in HOST_DEPENDENT_FROM:
-        return page[: page.index(HOST_DEPENDENT_FROM[name])]
-    return "" if name in HOST_DEPENDENT else page
+def sequences(pattern: str) -> list[list[Path]]:
+    """The pages whose paths match, each after the pages that it continues."""
+    selected = [page for page in PAGES if re.search(pattern, str(page.relative_to(ROOT)))]
+    result = [[page] for page in selected if page not in SERVICE_STEPS]
+    if steps := [SERVICE_STEPS.index(page) for page in selected if page in SERVICE_STEPS]:
+        result.append(SERVICE_STEPS[: max(steps) + 1])
+    return result
 
 
 class Session:
@@ -113,22 +120,24 @@ class Session:
         return "\n".join(lines) + "\n"
 
 
-def regenerated(page: str, rejoin: Path, wide_lines: list[str] | None = None) -> str:
+@contextmanager
+def new_session(rejoin: Path) -> Iterator[Session]:
+    with tempfile.TemporaryDirectory() as scratch:
+        yield Session(Path(scratch), rejoin)
+
+
+def regenerated(page: str, session: Session) -> str:
     """The page with current output. A block that differs only in masked text stays as it is."""
     result, position = "", 0
-    with tempfile.TemporaryDirectory() as scratch:
-        session = Session(Path(scratch), rejoin)
-        for block in blocks(page):
-            if block.file_name:
-                (session.directory / block.file_name).write_text(block.text, encoding="utf-8")
-            if block.language != "console":
-                continue
-            current = session.transcript(block)
-            if masked(current) != masked(block.text):
-                result += page[position : block.span[0]] + current
-                position = block.span[1]
-    if wide_lines is not None:
-        wide_lines += session.wide_lines
+    for block in blocks(page):
+        if block.file_name:
+            (session.directory / block.file_name).write_text(block.text, encoding="utf-8")
+        if block.language != "console":
+            continue
+        current = session.transcript(block)
+        if masked(current) != masked(block.text):
+            result += page[position : block.span[0]] + current
+            position = block.span[1]
     return result + page[position:]
 
 
@@ -136,10 +145,10 @@ class Guides(unittest.TestCase):
     maxDiff = None
     rejoin: Path
 
-    def check(self, page: Path) -> None:
+    def check(self, page: Path, session: Session) -> None:
         shown = page.read_text(encoding="utf-8")
-        wide_lines: list[str] = []
-        current = regenerated(shown, self.rejoin, wide_lines)
+        current = regenerated(shown, session)
+        wide_lines, session.wide_lines = session.wide_lines, []
         with self.subTest("width", page=page.name):
             self.assertFalse(wide_lines, f"lines exceed {COLUMNS} columns:\n" + "\n".join(wide_lines))
         hint = "to regenerate the page: UPDATE_GOLDEN=1 ./dev test 'commands of the guides'"
@@ -148,21 +157,21 @@ class Guides(unittest.TestCase):
         if os.environ.get("UPDATE_GOLDEN") == "1":
             page.write_text(current, encoding="utf-8")
             return
-        exact_shown, exact_current = (host_independent_part(page.name, each) for each in (shown, current))
-        # The width of a masked number can move a line break.
-        if masked(exact_shown).split() != masked(exact_current).split():
-            self.assertEqual(exact_shown, exact_current, hint)
-        self.assertEqual(verdicts(shown), verdicts(current), hint)
+        with self.subTest("output", page=page.name):
+            # The width of a masked number can move a line break.
+            if page not in HOST_DEPENDENT and masked(shown).split() != masked(current).split():
+                self.assertEqual(shown, current, hint)
+            self.assertEqual(verdicts(shown), verdicts(current), hint)
 
     def test_commands_print_what_the_pages_show(self) -> None:
-        for page in PAGES:
-            name = str(page.relative_to(ROOT))
-            if re.search(os.environ.get("REJOIN_PAGES", ""), name):
-                with self.subTest(page=name):
-                    try:
-                        self.check(page)
-                    except unittest.SkipTest as reason:
-                        print(f"skipped: {page.name}: {reason}")
+        for pages in sequences(os.environ.get("REJOIN_PAGES", "")):
+            name = str(pages[0].relative_to(ROOT))
+            with self.subTest(page=name), new_session(self.rejoin) as session:
+                try:
+                    for page in pages:
+                        self.check(page, session)
+                except unittest.SkipTest as reason:
+                    print(f"skipped: {name}: {reason}")
 
     def test_every_guide_shows_real_output(self) -> None:
         without = [
@@ -181,22 +190,28 @@ class Guides(unittest.TestCase):
 class Conventions(unittest.TestCase):
     REPORT = "FAIL a,\n  b\nWhy: c\n  d\nChecked: e\n\nTimeline\n  T0\n\nNext\n"
 
+    def setUp(self) -> None:
+        self.session = self.enterContext(new_session(Guides.rejoin))
+
+    def test_a_step_runs_after_the_steps_before_it(self) -> None:
+        self.assertEqual(sequences("guides/read-failure"), [SERVICE_STEPS[:3]])
+        self.assertEqual(sequences("tutorial"), [[MANUAL / "tutorial.md"]])
+
     def test_wrong_output_is_replaced_and_the_selector_stays(self) -> None:
         page = "Text.\n\n<!-- show: /2/ -->\n```console\n$ seq 2\n{}\n```\n\nMore.\n"
         right = page.format(f"{GAP}\n2")
-        self.assertEqual(regenerated(page.format("3"), Guides.rejoin), right)
-        self.assertEqual(regenerated(right, Guides.rejoin), right)
+        self.assertEqual(regenerated(page.format("3"), self.session), right)
+        self.assertEqual(regenerated(right, self.session), right)
 
     def test_only_commands_and_paths_may_exceed_the_terminal(self) -> None:
         words, path = "word " * 17, "results/" + "x" * 80
         self.assertEqual(too_wide(f"{words}\nNext: rejoin run {words}\n  saved  {path}"), [words])
-        found: list[str] = []
-        regenerated("```console\n$ test -t 1 && seq -s ' ' 50\n```\n", Guides.rejoin, found)
-        self.assertEqual(len(found), 1)
+        regenerated("```console\n$ test -t 1 && seq -s ' ' 50\n```\n", self.session)
+        self.assertEqual(len(self.session.wide_lines), 1)
 
     def test_a_wrong_exit_status_is_never_accepted(self) -> None:
         with self.assertRaisesRegex(AssertionError, "exit status 0"):
-            regenerated("```console\n$ true   # exits with 1\n```\n", Guides.rejoin)
+            regenerated("```console\n$ true   # exits with 1\n```\n", self.session)
 
     def test_excerpts_keep_whole_statements_and_mark_gaps(self) -> None:
         self.assertEqual(excerpt(self.REPORT, "verdict"), ["FAIL a,", "  b", GAP])
