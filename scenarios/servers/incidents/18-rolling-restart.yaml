@@ -1,4 +1,4 @@
-# A graceful stop has to keep the writes that are under way.
+# A graceful stop has to keep the latest write, and those that are under way.
 format: 1
 about: the nodes restart one by one under load
 checkup: { needs: [stops] }
@@ -8,6 +8,7 @@ timeline:
   - label: T1
     for-each: all-nodes
     steps:
+      - { write: { keys: before-each-turn, via: each-node } }
       - { write: { keys: each-turn-1..each-turn-6, via: each-node }, background: true }
       - { after: 1ms, stop: { target: each-node, timeout: 10s }, for: 500ms }
       - { after: 1s, wait: converged }

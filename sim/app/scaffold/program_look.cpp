@@ -174,10 +174,11 @@ FoundRequests search_until_formed(TrialRuns& trials, const ProgramLook& look,
                                   const std::vector<Candidate>& candidates) {
   constexpr Duration kFormingMax = 40s;
   FoundRequests first = find_write_and_read(trials, look.ports, candidates, look.keys);
-  const bool may_be_forming = look.start.nodes.size() > 1 && !first.stores_values &&
-                              !first.has_given_up && !first.failures.contains("read");
-  if (!may_be_forming) return first;
+  if (first.stores_values || look.start.nodes.size() == 1 ||
+      (first.has_given_up && first.failures.empty()))
+    return first;
   trials.started += kFormingMax;
+  trials.start_guessing();
   FoundRequests later = find_write_and_read(trials, look.ports, candidates, look.keys);
   if (later.stores_values) return later;
   trials.started -= kFormingMax;
@@ -252,9 +253,11 @@ ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, const Request
   ProgramLook out{.nodes = trials.cluster().nodes, .start = std::move(start)};
   ProgressLine progress;
   trials.start_guessing();
-  progress.show("probing ports");
+  // Each run starts the servers again, which takes a JVM many seconds.
+  trials.on_run = [&progress, run = 0]() mutable {
+    progress.show("trying requests: run " + std::to_string(++run) + " of usually 10 to 20");
+  };
   out.ports = detect_protocols(trials, out.start.client_ports(NodeId(1)));
-  progress.show("trying requests");
   find_requests(trials, examples, is_eventual, out);
   SystemKeys keys = out.keys;
   add_given(trials, out);
@@ -264,6 +267,7 @@ ProgramLook look_at_program(TrialRuns& trials, ClusterStart start, const Request
     if (!out.stores_values) keys["write"] = trials.given("write");
     watch_writes(trials, keys, out.start);
   }
+  trials.on_run = [] {};
   return out;
 }
 

@@ -174,7 +174,7 @@ class Author {
            "clients have no certificate (`tls.cert`), which the server may demand"});
     } else if (port.is_grpc && !port.has_grpc_types && trials_.given("proto").empty()) {
       out_.missing.push_back({"proto", "api/service.proto", "the server's methods are unknown"});
-    } else if (port.is_s3 && trials_.given("s3").empty()) {
+    } else if (port.is_s3 && trials_.given("s3").empty() && look_.failures.empty()) {
       out_.missing.push_back(
           {"s3", "{ access-key: KEY, secret-key: SECRET }", "requests cannot be signed"});
     }

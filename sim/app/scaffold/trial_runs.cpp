@@ -332,6 +332,7 @@ TrialRun TrialRuns::run(const SystemKeys& keys, const std::string& rest) const {
                                   ", settle-quiet: 1ms }\ntimeline:\n" + rest,
                               {});
   if (!schedule) return {.error = schedule.error().front().message};
+  on_run();
   TrialRun out;
   trial_runs::Listener listener(out);
   const double before = os::processor_seconds();

@@ -1,6 +1,7 @@
 // Short runs of a program, by which `init` learns how it is asked and whether a request works.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -81,6 +82,7 @@ class TrialRuns {
   [[nodiscard]] double last_seconds() const { return last_seconds_; }  // of the latest run
 
   Duration started = 5s;
+  std::function<void()> on_run = [] {};  // It is called before each run.
 
  private:
   std::string flag_;

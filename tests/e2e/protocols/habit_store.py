@@ -4,6 +4,7 @@ The HTTP habits listen on port 8080, and `shards` and `terse` speak the Redis pr
 """
 
 import contextlib
+import json
 import os
 import socket
 import sys
@@ -20,6 +21,18 @@ def ask(host, method, path, body=b""):
     return int(head.split()[1]), reply
 
 
+def with_siblings(method, path, body):
+    """A write replaces the values only if it quotes their version. The oldest value comes first."""
+    key, _, version = path.partition("?version=")
+    values, count = data.get(key, ([], 0))
+    if method == "GET":
+        return (200, json.dumps({"values": values, "version": f"v{count}"}).encode()) if values else (404, b"")
+    if method != "PUT" or (values and not version):
+        return 409, b""
+    data[key] = ([] if version == f"v{count}" else values) + [body.decode()], count + 1
+    return 200, b""
+
+
 def answer(method, path, headers, body):
     if habit == "gateway":
         return ask(arguments[0], method, path, body)
@@ -27,6 +40,8 @@ def answer(method, path, headers, body):
         data["formed"] = b""
     if habit == "formed" and method != "GET" and "formed" not in data or habit == "late" and time.monotonic() < started + 20:
         return 503, b""
+    if habit == "siblings":
+        return with_siblings(method, path, body)
     if method == "GET":
         return (200, data[path]) if path in data else (404, b"")
     if habit == "uploads" and method == "POST":

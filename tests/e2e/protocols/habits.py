@@ -54,6 +54,22 @@ class Requests(HabitCase):
         piped = system(f"write.run=echo PUT {{key}} {{value}} | {STORE} shell", "read=GET :8080/{key}")
         self.assertIn("has `|`, but its command runs without a shell", self.init(2, f"{STORE} plain", *piped))
 
+    def test_the_latest_of_several_siblings_counts(self):
+        self.init(0, f"{STORE} siblings", *PLAIN)
+        self.assertRegex(self.scenario(), r"(?s)/values/\*.*version={version}")
+        for output, status in ("/values/*", 0), ("/values/0", 1):
+            (self.folder / "blind.yaml").write_text(f"""format: 1
+cluster:
+  nodes: 1
+  system:
+    program: {STORE} siblings
+    write: "PUT :8080/{{key}}?version=old {{value}}"
+    read: {{ request: "GET :8080/{{key}}", output: "{output}" }}
+timeline: [{{ write: key-1, client: client-2 }}, {{ write: key-1, client: client-1 }}, {{ read: key-1 }}]
+check: [linearizable]
+""")
+            self.rejoin(status, "run", "blind.yaml", "--set", "cluster.clients=2")
+
     def test_overwrites_without_an_effect_are_reported(self):
         self.assertIn("reads still returned the first value", self.init(1, f"{STORE} write-once", *PLAIN))
 

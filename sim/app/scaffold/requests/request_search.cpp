@@ -4,6 +4,7 @@
 #include <optional>
 #include <span>
 
+#include "model/listing.hpp"
 #include "model/text/strings.hpp"
 #include "sim/app/scaffold/requests/probes.hpp"
 
@@ -166,6 +167,14 @@ SystemKeys keys_of(const TrialRuns& trials, const PortLooks& ports, const Candid
   return keys;
 }
 
+std::string with_siblings(const std::string& read) {
+  std::vector<std::string> segments = split_at(request_field(read, "output"), "/");
+  const auto index = std::ranges::find(segments, "0");
+  if (index == segments.end() || !segments.front().empty()) return read;
+  *index = "*";
+  return with_field(read, "output", '/' + join(std::span(segments).subspan(1), "/"));
+}
+
 // Returns whether the search is over.
 bool settle(const TrialRuns& trials, SystemKeys keys, const Candidate& candidate,
             FoundRequests& out) {
@@ -177,6 +186,10 @@ bool settle(const TrialRuns& trials, SystemKeys keys, const Candidate& candidate
     if (found.read.empty() && !is_given) return false;
     if (!found.read.empty()) keys["read"] = found.read;
     if (found.conflict) keys["write"] = quoting_write(trials, keys, *found.conflict);
+    // If writes quote a version, a list of values has those that did not know of each other.
+    if (!request_field(keys["write"], "before").empty() &&
+        request_field(candidate.read, "output").empty())
+      keys["read"] = with_siblings(keys["read"]);
   }
   std::string refusal;
   if (RequestFailures failures = try_write_and_read(trials, keys, refusal); !failures.empty()) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "model/ids.hpp"
 #include "model/requests.hpp"
 #include "sim/wire/proto_types.hpp"
 
@@ -21,7 +22,8 @@ struct ClientCommons {
   std::map<OfRole, ValueEncoding> encodings{};  // in which each request has returned values
   std::map<OfRole, std::shared_ptr<const wire::ProtoTypes>> types{};  // by port
   std::map<std::string, Bucket> buckets{};
-  std::size_t request_bytes = 0;  // of all requests so far
+  std::map<RequestId, std::size_t> write_order{};  // in which the writes were first sent
+  std::size_t request_bytes = 0;                   // of all requests so far
   bool has_overlong_reply = false;
 };
 

@@ -7,6 +7,7 @@
 
 #include "model/input_error.hpp"
 #include "model/text/strings.hpp"
+#include "model/value_name.hpp"
 #include "sim/hosting/real/clients/client_files.hpp"
 #include "sim/linux/captures.hpp"
 
@@ -23,6 +24,23 @@ constexpr std::size_t kArgumentBytesMax = 128U << 10U;  // MAX_ARG_STRLEN, with 
 bool is_plain_stream(const RequestForm& form) {
   return !form.uses_tls() && form.protocol() != Protocol::grpc &&
          form.protocol() != Protocol::command;
+}
+
+std::optional<RequestId> writer_in(const Invocation& invocation) {
+  const auto value = std::ranges::find(invocation.values, "value", &Placeholder::name);
+  if (invocation.intent != Intent::write || value == invocation.values.end()) return std::nullopt;
+  return value->value.is_text() ? writer_of(Value(value->value.as_text())) : std::nullopt;
+}
+
+// The write that was sent last is older than no other. A value that nobody sent has to be seen.
+void merge_siblings(const ClientCommons& commons, Reply& reply) {
+  if (reply.siblings.empty() || !reply.answer) return;
+  const auto place_of = [&commons](const Value& value) {
+    const auto found = commons.write_order.find(writer_of(value).value_or(RequestId()));
+    return found == commons.write_order.end() ? SIZE_MAX : found->second;
+  };
+  reply.siblings.push_back(reply.answer->value);
+  reply.answer->value = *std::ranges::max_element(reply.siblings, {}, place_of);
 }
 
 std::shared_ptr<ClientCommons> commons_of(ClusterSlot& cluster) {
@@ -74,6 +92,8 @@ void Sender::perform(Call call) {
                                              has_detour ? call.detour->route : own,
                                              call.is_inspection});
   };
+  if (const auto writer = sender::writer_in(call.invocations.front()))
+    commons_->write_order.try_emplace(*writer, commons_->write_order.size());
   const Shared main = attempt_of(std::move(call.invocations), false);
   main->done = [done = call.done](Reply reply) { done(std::move(reply), false); };
   if (main->form().before() == nullptr) return send(main);
@@ -270,6 +290,7 @@ void Sender::on_response(const Shared& attempt, Response response) {
   if (attempt->invocations.front().intent == Intent::probe && reply.answer && !reply.why.empty() &&
       attempt->form().protocol() == Protocol::command)
     reply.answer->value = response.content.as_text();
+  sender::merge_siblings(*commons_, reply);
   reply.is_complete = response.is_complete;
   for (std::string* const text : {&reply.why, &reply.body, &reply.mismatch.says})
     *text = node_.mask()(*text);

@@ -404,6 +404,26 @@ class Reading {
   std::optional<ReplyPart> output_;
 };
 
+bool has_value(const Reply& reply) {
+  return reply.answer && reply.answer->result == ResultKind::value;
+}
+
+// The values that follow the first one in its list.
+std::vector<Value> later_items(const ReplyRules& rules, std::size_t index_at,
+                               const Invocation& invocation, const Response& response,
+                               ValueEncoding& seen) {
+  std::vector<Value> out;
+  ReplyRules own = rules;
+  for (;;) {
+    std::string pointer = rules.output.value_or(ReplyPart()).name;
+    own.output = {ReplyPart::Kind::member,
+                  pointer.replace(index_at, 1, std::to_string(out.size() + 1))};
+    const Reply item = Reading(own, invocation, response, seen).reply();
+    if (!has_value(item)) return out;
+    out.push_back(item.answer.value_or(SystemAnswer{}).value);
+  }
+}
+
 }  // namespace
 }  // namespace reply_rules
 
@@ -422,6 +442,12 @@ tl::expected<ReplyRules, std::string> ReplyRules::parse(const RequestSpec& spec,
   if (spec.output.empty()) return out;
   const bool has_group = spec.output.find('(') != std::string::npos;
   if (!has_group) out.output = ReplyPart::parse(spec.output, protocol);
+  if (out.output && out.output->kind == ReplyPart::Kind::member) {
+    if (const std::size_t at = (out.output->name + '/').find("/*/"); at != std::string::npos) {
+      out.item_index_at = at + 1;
+      out.output->name[at + 1] = '0';
+    }
+  }
   if (out.output) return out;
   // Otherwise a pointer that lacks its first slash would be taken for an expression.
   if (!has_group && protocol != Protocol::command) {
@@ -465,7 +491,14 @@ bool ReplyRules::needs_content() const {
 
 Reply ReplyRules::apply(const Invocation& invocation, const Response& response,
                         ValueEncoding& seen) const {
-  if (response.is_complete) return reply_rules::Reading(*this, invocation, response, seen).reply();
+  if (item_index_at && invocation.wanted != Invocation::Wanted::value)
+    throw InputError("the `output` of `" + name + "` has `*`, which is only for plain reads");
+  if (response.is_complete) {
+    Reply out = reply_rules::Reading(*this, invocation, response, seen).reply();
+    if (item_index_at && reply_rules::has_value(out))
+      out.siblings = reply_rules::later_items(*this, *item_index_at, invocation, response, seen);
+    return out;
+  }
   if (response.redirect) return {.redirect = response.redirect, .why = response.why};
   if (response.meaning == Meaning::refused) return Reply::of(ResultKind::unavailable, response.why);
   return Reply::inconclusive(invocation.intent, response.why).rejected(response.is_rejected);

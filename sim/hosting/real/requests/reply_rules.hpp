@@ -44,6 +44,8 @@ struct ReplyRules {
   std::string name{};  // of the request: `read`, `functions.cas`
   std::vector<Condition> conditions{};
   std::optional<ReplyPart> output{};
+  // If the pointer of `output` has `*` for each item of a list: where it has the index 0 instead.
+  std::optional<std::size_t> item_index_at{};
   Expression expression{};  // if `output` is one; the value is its first group, or else the match
   std::string output_field = "output";  // `value`, if the output is that common setting
   ValueEncoding encoding = ValueEncoding::automatic;

@@ -95,9 +95,10 @@ struct Reply {
   logged::InputSuspected mismatch{};  // if `output` matched no value in the reply
   // If a function or a `before` has succeeded: one for each invocation.
   std::vector<history::Datum> outputs{};
-  bool is_rejected = false;  // the server responded, and `why` says why that is of no use
-  std::string body{};        // with `why`: the beginning of the response's body, on one line
-  bool is_complete = false;  // The server has sent a whole response.
+  std::vector<Value> siblings{};  // that a read has found besides the value of its answer
+  bool is_rejected = false;       // the server responded, and `why` says why that is of no use
+  std::string body{};             // with `why`: the beginning of the response's body, on one line
+  bool is_complete = false;       // The server has sent a whole response.
 
   [[nodiscard]] static Reply of(ResultKind result, std::string why = {}) {
     return {.answer = SystemAnswer{.result = result}, .why = std::move(why)};
