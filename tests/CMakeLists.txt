@@ -323,6 +323,11 @@ if(REJOIN_REAL)
     PACKAGES openssl COMMAND python3 -B ${here}/e2e/protocols/servers.py ${rejoin} Etcd)
   rejoin_test("e2e/protocols: init tests Redis through redis-cli" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/protocols/servers.py ${rejoin} CommandLine)
+  foreach(store Openldap Tarantool Valkey Seaweedfs Hazelcast)
+    rejoin_test("e2e/protocols: the scenario of ${store} shows what it says" TIER nightly TARGETS rejoin
+      PACKAGES default-jre-headless@java maven@mvn
+      COMMAND python3 -B ${here}/e2e/protocols/public.py ${rejoin} ${store})
+  endforeach()
   foreach(server Minio Couchdb)
     rejoin_test("e2e/protocols: init tests ${server} from conda-forge" TIER nightly TARGETS rejoin
       PACKAGES curl COMMAND python3 -B ${here}/e2e/protocols/servers.py ${rejoin} ${server})

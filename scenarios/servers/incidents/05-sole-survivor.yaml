@@ -17,3 +17,8 @@ timeline:
       - { write: { keys: each-turn-1..each-turn-3, via: last-node } }
       - { end: each-turn-down }
       - { wait: converged }
+  - { label: settled, after: forgotten, wait: true, needs: writes-resume }
+  - label: resumed
+    for-each: all-nodes
+    steps:
+      - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }

@@ -13,3 +13,8 @@ timeline:
       - { write: { keys: each-turn-1..each-turn-6, via: each-node } }
       - { after: noticed, end: each-turn-cut }
       - { after: 1s, wait: converged }
+  - { label: settled, after: forgotten, wait: true, needs: writes-resume }
+  - label: resumed
+    for-each: all-nodes
+    steps:
+      - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }

@@ -78,7 +78,7 @@ class Author {
     // Many seeds have too few restarts, and no idle time.
     if (bounds_resources) {
       by_default(by_default(file_, "expect", sim::make_map({})), "vacuous",
-                 list_of({"resources-are-bounded"}));
+                 list_of({"resources-are-bounded", "writes-resume"}));
     }
     for (const char* const key : {"format", "cluster", "nemesis"}) file_.erase(key);
     if (!look_.uncomparable.empty())
@@ -352,7 +352,8 @@ class Author {
         "# The last check finds leaks, retry storms, and values that an idle cluster resends.\n"
         "# To allow a periodic full sync, set `resends-per-minute` to twice its passes a minute.\n"
         "check: [{},\n"
-        "  resources-are-bounded: {{ traffic-factor: 10, resends-per-minute: 20 }}]\n",
+        "  writes-resume, resources-are-bounded: {{ traffic-factor: 10, resends-per-minute: 20 "
+        "}}]\n",
         join(checks()));
   }
 

@@ -1,6 +1,6 @@
 """habit_store.py HABIT [ARGUMENT...]: in-memory stores with habits that public stores have.
 
-The HTTP habits listen on port 8080, and `shards` and `terse` speak the Redis protocol on port 6379.
+The HTTP habits listen on port 8080, and `shards`, `terse` and `follows` speak the Redis protocol on port 6379.
 """
 
 import contextlib
@@ -40,6 +40,8 @@ def answer(method, path, headers, body):
         data["formed"] = b""
     if habit == "formed" and method != "GET" and "formed" not in data or habit == "late" and time.monotonic() < started + 20:
         return 503, b""
+    if habit == "gives-up" and method == "PUT" and "stuck" in data:
+        return 503, b""
     if habit == "siblings":
         return with_siblings(method, path, body)
     if method == "GET":
@@ -52,8 +54,14 @@ def answer(method, path, headers, body):
         body = part.partition(b"\r\n\r\n")[2].removesuffix(b"\r\n")
     for peer in [] if "copy" in headers else arguments:
         # `strict` refuses a write unless all of its peers have it, and keeps its data in a file.
-        with contextlib.suppress(() if habit == "strict" else OSError):
+        # `gives-up` then refuses all later writes too.
+        try:
             ask(peer, method, path, body)
+        except OSError:
+            if habit == "gives-up":
+                data["stuck"] = b""
+            if habit in ("strict", "gives-up"):
+                raise
     if method == "DELETE":
         data.pop(path, None)
     elif habit != "write-once" or path not in data:
@@ -82,6 +90,8 @@ def execute(name, words, state):
         return "+OK"
     if name not in ("GET", "SET", "DEL", "COPY"):
         return None if habit == "terse" else "-ERR unknown command"
+    if habit == "follows" and arguments != ["6379"]:
+        return "-MOVED 0 0.0.0.0:6379"
     if habit == "shards" and name != "COPY":
         number, primary = int(arguments[0]), sum(words[0].encode()) % 2 + 1
         if number != primary and not (number == primary + 2 and name == "GET" and "READONLY" in state):
@@ -125,8 +135,8 @@ if habit == "joins" and os.environ.get("SEED"):
 if habit == "strict" and os.path.exists("/data/log"):
     with open("/data/log", "rb") as saved:
         data = {path.decode(): value for path, value in map(bytes.split, saved)}
-is_redis = habit in ("shards", "terse")
-listener = socket.create_server(("", 6379 if is_redis else 8080))
+is_redis = habit in ("shards", "terse", "follows")
+listener = socket.create_server(("", int(arguments[0]) if habit == "follows" else 6379 if is_redis else 8080))
 print("listening", end="", flush=True)
 while True:
     with contextlib.suppress(OSError, ValueError), listener.accept()[0] as client, client.makefile("rwb") as stream:

@@ -17,7 +17,7 @@ class HabitCase(InitCase):
         super().setUp()
         shutil.copy(Path(__file__).with_name("habit_store.py"), self.folder)
 
-    def checkup(self, status, incident, cluster):
+    def checkup(self, status, incident, cluster, *flags):
         """Returns the result of a checkup that has one standard incident, and a healthy one."""
         names = [each.stem.partition("-")[2] for each in (ROOT / "scenarios/servers/incidents").glob("*.yaml")]
         others = "".join(f", {name}: false" for name in names if name != incident)
@@ -26,7 +26,7 @@ class HabitCase(InitCase):
             f"format: 1\nextends: builtin:servers/linearizable.yaml\ncluster: {cluster}\n"
             f"nemesis: {{ tolerates: [kills] }}\nincidents: {{ standard: true{others}, {healthy} }}\n")
         words = ["fuzz", "one.yaml", "--runs=0", "--no-shrink", "--reseeds=0", "--out=json=out.json"]
-        self.rejoin(status, *words)
+        self.rejoin(status, *words, *flags)
         report = json.loads((self.folder / "out.json").read_text())
         return next(each for each in report["checkup"] if each["name"] == incident)
 
@@ -84,6 +84,21 @@ class Clusters(HabitCase):
         self.assertIn("runs once, to set the cluster up", self.rejoin(0, "init", *nodes, *PLAIN))
         self.assertIn("one-shot: true", self.scenario())
 
+    def test_a_redirect_to_the_unspecified_address_leads_to_localhost(self):
+        (self.folder / "moved.yaml").write_text(f"""format: 1
+cluster:
+  nodes: 2
+  system:
+    localhost: shared
+    per-node:
+      node-1: {{ program: {STORE} follows 6379 }}
+      node-2: {{ program: {STORE} follows 6380, ports: {{ 6379: 6380 }} }}
+    write: "redis :6379 SET {{key}} {{value}}"
+    read: "redis :6379 GET {{key}}"
+timeline: [{{ write: {{ key: key-1, via: node-2 }}, expect: ok }}, {{ read: key-1, expect: value }}]
+""")
+        self.rejoin(0, "run", "moved.yaml")
+
     def test_a_server_that_ends_is_still_an_error(self):
         self.assertIn("node-2: it ended", self.rejoin(2, "init", "--node=sleep 999", "--node=sleep 1", "--node=sleep 999"))
 
@@ -114,6 +129,13 @@ class Checkup(HabitCase):
     def test_an_outage_without_a_successful_write_is_vacuous(self):
         cluster = f'{{ nodes: 2, system: {{ program: "{STORE} strict {{others}}", {self.REQUESTS} }} }}'
         self.assertEqual(self.checkup(0, "missed-overwrites", cluster)["outcome"], "vacuous")
+
+    def test_a_cluster_that_takes_no_write_after_its_cuts_fails(self):
+        for habit, status, brief in ("strict", 0, ""), ("gives-up", 1, "the healed cluster accepts no write"):
+            cluster = f'{{ nodes: 2, system: {{ program: "{STORE} {habit} {{others}}", {self.REQUESTS} }} }}'
+            result = self.checkup(status, "cut-in-turn", cluster, "--set=nemesis.tolerates=[partitions]",
+                                  "--set=check=[last-reads-answered, writes-resume]")
+            self.assertIn(brief, json.dumps(result))
 
     def test_no_seeds_are_only_for_a_file_with_a_checkup(self):
         self.assertIn("has none", self.rejoin(2, "fuzz", "partition-rejoin", "--runs", "0"))

@@ -108,6 +108,7 @@ constexpr Harm kHarms[] = {
     {"transactions-are-isolated", "transactions are not isolated"},
     {"version-vectors-bounded", "version vectors keep growing"},
     {"writes-follow-reads", "a write takes effect before what its session had read"},
+    {"writes-resume", "the healed cluster accepts no write"},
     // These are no invariants.
     {"crash", "the simulator's process dies"},
     {"hang", "the run hangs"},

@@ -308,6 +308,8 @@ NodeId Sender::node_at(const Route& route) const {
   std::vector<IpAddress> addresses = lan.addresses_of(route.host);
   if (const auto address = parse_ip_address(route.host)) addresses = {*address};
   if (addresses.empty()) return {};
+  // Linux takes a connection to 0.0.0.0 or :: as one to the loopback address.
+  if (addresses.front().is_any()) addresses = lan.addresses_of("localhost");
   if (addresses.front().is_loopback() && lan.host(self).shares_localhost) {
     const NodeId other = lan.owner_of(IPPROTO_TCP, {addresses.front(), route.port}, self);
     return other.is_none() ? self : other;

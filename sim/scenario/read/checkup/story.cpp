@@ -64,6 +64,11 @@ const std::vector<Condition> kConditions = {
        return !other_nodes(schedule.cluster).empty();
      },
      "all nodes hold data", "describe a proxy or a coordinator in `cluster.roles`"},
+    {"writes-resume",
+     [](const Schedule& schedule, const Nemesis&) {
+       return std::ranges::count(schedule.check, "writes-resume") != 0;
+     },
+     "the file does not check that writes resume", "add `writes-resume` to `check`"},
     {"large-values",
      [](const Schedule&, const Nemesis& nemesis) { return nemesis.value_bytes != 0; },
      "all values are short", "set `nemesis.value-size`"}};
@@ -366,7 +371,7 @@ class Fitter {
 const Form<Story> kCheckupForm = {
     {"needs", "needs",
      "The classes of `nemesis.tolerates` that the incident needs, and any of `leader`, "
-     "`no-leader`, `leave` and `large-values`",
+     "`no-leader`, `leave`, `large-values`, `other-roles` and `writes-resume`",
      by<story_fit::read_needs>},
     {"nodes", "count", "The fewest nodes with which it runs (default: 1)", counted<&Story::nodes>},
     member<&Story::is_later>("later", "flag",
@@ -408,8 +413,8 @@ void complete_story(Schedule& schedule) {
   const auto is_checked = [&schedule](const char* name) {
     return std::ranges::count(schedule.check, name) != 0;
   };
-  for (const char* const name :
-       {"no-stale-read-after-repair", "resources-are-bounded", "returns-to-normal"}) {
+  for (const char* const name : {"no-stale-read-after-repair", "resources-are-bounded",
+                                 "returns-to-normal", "writes-resume"}) {
     if (is_checked(name) && std::ranges::count(schedule.expect.vacuous, name) == 0)
       schedule.expect.vacuous.emplace_back(name);
   }

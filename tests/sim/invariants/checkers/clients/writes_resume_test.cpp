@@ -1,0 +1,52 @@
+#include "tests/sim/invariants/story.hpp"
+
+namespace writes_resume_test {
+
+using namespace rejoin;
+using namespace rejoin::sim;
+
+namespace {
+
+const std::string kName = "writes-resume";
+
+// Each of the first `nodes` nodes refuses two writes.
+void refuse_writes(Story& story, std::uint32_t nodes) {
+  for (std::uint32_t n = 0; n < 2 * nodes; ++n) {
+    story.begin_write_at(n / 2 + 1, request(1, n + 1), "k");
+    story.answer(request(1, n + 1), ResultKind::unavailable);
+  }
+}
+
+}  // namespace
+
+TEST_CASE("writes-resume rejects a cluster in which every node refuses writes") {
+  Story story({kName});
+  refuse_writes(story.cluster().at(2min), 3);
+  check_says(story.end(), "no node accepted a write");
+}
+
+TEST_CASE("writes-resume accepts a cluster in which only the leader takes writes") {
+  Story story({kName});
+  refuse_writes(story.cluster().at(2min), 3);
+  story.begin_write_at(3, request(2, 1), "k").answer(request(2, 1), ResultKind::ok).end();
+  CHECK(story.violations().empty());
+  CHECK(story.judged(kName) == 1);
+}
+
+TEST_CASE("writes-resume decides nothing too early, or without having tried every node") {
+  Story story({kName});
+  story.cluster();
+  SUBCASE("soon after a restart") {
+    refuse_writes(story.at(2min).crash(3).start(3).at(179s), 3);
+  }
+  SUBCASE("while a node is down") {
+    refuse_writes(story.crash(3).at(2min), 2);
+  }
+  SUBCASE("with an untried node") {
+    refuse_writes(story.at(2min), 2);
+  }
+  CHECK(story.end().violations().empty());
+  CHECK(story.judged(kName) == 0);
+}
+
+}  // namespace writes_resume_test
