@@ -363,6 +363,8 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
     if (std::string unmet = unmet_premise(schedule, record); !unmet.empty()) {
       out.verdict = Verdict::vacuous;
       out.says = std::move(unmet);
+    } else if (has_refused_all_writes(record)) {
+      out.reason = kWritesRefused;
     }
   }
   for (const Diagnosis& warning : record.warnings()) out.warning_codes.push_back(warning.code);

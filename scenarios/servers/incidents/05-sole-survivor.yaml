@@ -19,6 +19,6 @@ timeline:
       - { wait: converged }
   - { label: settled, after: forgotten, wait: true, needs: writes-resume }
   - label: resumed
-    for-each: all-nodes
+    for-each: all-servers
     steps:
       - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }

@@ -12,3 +12,8 @@ timeline:
       - { write: [key-1..key-2, each-turn-1..each-turn-2] }
       - { after: 2s, end: each-turn-down }
       - { after: noticed, wait: converged }
+  - { label: settled, after: forgotten, wait: true, needs: writes-resume }
+  - label: resumed
+    for-each: all-servers
+    steps:
+      - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }

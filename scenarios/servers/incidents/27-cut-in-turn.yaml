@@ -15,6 +15,6 @@ timeline:
       - { after: 1s, wait: converged }
   - { label: settled, after: forgotten, wait: true, needs: writes-resume }
   - label: resumed
-    for-each: all-nodes
+    for-each: all-servers
     steps:
       - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }

@@ -74,11 +74,16 @@ class Author {
       by_default(by_default(file_, "limits", sim::make_map({})), "settle",
                  sim::make_scalar(to_text(4 * look_.start_time)));
     const bool bounds_resources = file_.find("check") == nullptr && look_.nodes > 1;
-    by_default(file_, "check", list_of(checks()));
+    const bool is_behind_one_node = file_.find("check") == nullptr && look_.nodes == 1 &&
+                                    file_.find("cluster")->find("roles") != nullptr;
+    std::vector<std::string> names = checks();
+    if (is_behind_one_node) names.emplace_back("writes-resume");
+    by_default(file_, "check", list_of(names));
     // Many seeds have too few restarts, and no idle time.
-    if (bounds_resources) {
-      by_default(by_default(file_, "expect", sim::make_map({})), "vacuous",
-                 list_of({"resources-are-bounded", "writes-resume"}));
+    if (bounds_resources || is_behind_one_node) {
+      std::vector<std::string> optional = {"writes-resume"};
+      if (bounds_resources) optional.insert(optional.begin(), "resources-are-bounded");
+      by_default(by_default(file_, "expect", sim::make_map({})), "vacuous", list_of(optional));
     }
     for (const char* const key : {"format", "cluster", "nemesis"}) file_.erase(key);
     if (!look_.uncomparable.empty())

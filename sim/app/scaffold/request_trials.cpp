@@ -54,7 +54,8 @@ std::string read_failure(const TrialRun& run) {
 bool has_overwritten(const TrialRun& run) {
   std::set<NodeId> writers;
   return std::ranges::any_of(run.record.history, [&writers](const Operation& each) {
-    return each.key == "key-1" && each.result == ResultKind::ok && !writers.insert(each.via).second;
+    return each.key == "key-1" && each.result == ResultKind::ok &&
+           !writers.insert(each.served_by).second;
   });
 }
 

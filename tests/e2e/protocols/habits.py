@@ -131,11 +131,20 @@ class Checkup(HabitCase):
         self.assertEqual(self.checkup(0, "missed-overwrites", cluster)["outcome"], "vacuous")
 
     def test_a_cluster_that_takes_no_write_after_its_cuts_fails(self):
-        for habit, status, brief in ("strict", 0, ""), ("gives-up", 1, "the healed cluster accepts no write"):
+        for habit, status, brief in ("strict", 0, "no write succeeded during its faults"), ("gives-up", 1, "the healed cluster accepts no write"):
             cluster = f'{{ nodes: 2, system: {{ program: "{STORE} {habit} {{others}}", {self.REQUESTS} }} }}'
             result = self.checkup(status, "cut-in-turn", cluster, "--set=nemesis.tolerates=[partitions]",
                                   "--set=check=[last-reads-answered, writes-resume]")
-            self.assertIn(brief, json.dumps(result))
+            self.assertEqual(result["brief"], brief)
+
+    def test_writes_have_to_resume_behind_a_gateway_and_with_a_fixed_primary(self):
+        store = f'program: "{STORE} gives-up {{others}}"'
+        flags = "--set=nemesis.tolerates=[kills, partitions]", "--set=check=[last-reads-answered, writes-resume]"
+        behind = f"""{{ roles: {{ gate: {{ nodes: 1, data: false, program: {STORE} gateway node-2, {self.REQUESTS} }},
+                                  store: {{ nodes: 2, {store} }} }} }}"""
+        fixed = f"{{ nodes: 2, system: {{ {store}, {self.REQUESTS} }} }}"
+        for cluster, more in (behind, []), (fixed, ["--set=incidents.cut-in-turn.checkup.via=node-1"]):
+            self.assertEqual(self.checkup(1, "cut-in-turn", cluster, *flags, *more)["brief"], "the healed cluster accepts no write")
 
     def test_no_seeds_are_only_for_a_file_with_a_checkup(self):
         self.assertIn("has none", self.rejoin(2, "fuzz", "partition-rejoin", "--runs", "0"))

@@ -5,6 +5,7 @@
 
 #include "model/campaign_record.hpp"
 #include "model/system.hpp"
+#include "sim/explore/fuzz/checkup/premise.hpp"
 
 namespace rejoin::sim {
 
@@ -158,6 +159,7 @@ std::string brief_result(const Trial& trial) {
   if (trial.failed())
     return harm_of(trial.signatures.front(), trial.broke.front(), trial.fails_after_start);
   if (trial.reason == kSetupFailed) return "the setup failed";
+  if (trial.reason == kWritesRefused) return "no write succeeded during its faults";
   if (trial.verdict == Verdict::unknown && !trial.scope.undecided.empty())
     return harms::first_clause(trial.scope.why_undecided());
   return trial.verdict == Verdict::pass ? "" : harms::first_clause(trial.says);

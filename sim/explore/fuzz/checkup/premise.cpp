@@ -31,4 +31,18 @@ std::string unmet_premise(const Schedule& schedule, const RunRecord& record) {
   return "no write succeeded while " + to_name(spared) + " was down; its repair was not tested";
 }
 
+bool has_refused_all_writes(const RunRecord& record) {
+  bool has_tried = false;
+  for (const Operation& write : record.history) {
+    const auto is_in_force = [&write](const FaultRecord& each) {
+      return each.at <= write.invoked && write.invoked < each.until;
+    };
+    if (write.kind != OperationKind::write || std::ranges::none_of(record.faults, is_in_force))
+      continue;
+    if (write.result == ResultKind::ok) return false;
+    has_tried = true;
+  }
+  return has_tried;
+}
+
 }  // namespace rejoin::sim

@@ -38,14 +38,15 @@ std::size_t place_of_script(const std::vector<std::string>& words) {
   return has_script ? at : words.size();
 }
 
-// The first unquoted word that would make a shell build a pipeline or a list, or redirect a stream.
+// The first unquoted text that would make a shell build a pipeline or a list, or redirect a stream.
+// Within a word, as in `x>1`, only a pipe counts. Placeholders have pipes of their own.
 std::string shell_operator_in(const std::string& command) {
-  static const re2::RE2 kQuoted(R"('[^']*'|"[^"]*"|\\.)");
-  static const re2::RE2 kOperator(R"((?:^|\s)(\|\|?|&&|<<<|<|2?>>?|2>&1)(?:\s|$))");
+  static const re2::RE2 kQuoted(R"('[^']*'|"[^"]*"|\\.|\{[\w-]+\|(?:[^{}]|\{[^{}]*\})*\})");
+  static const re2::RE2 kOperator(R"((\|+|&&|(?:^|\s)(?:<+|\d?>+)))");
   std::string bare = command;
   re2::RE2::GlobalReplace(&bare, kQuoted, "_");
   std::string out;
-  return re2::RE2::PartialMatch(bare, kOperator, &out) ? out : "";
+  return re2::RE2::PartialMatch(bare, kOperator, &out) ? std::string(trimmed(out, " \t\n")) : "";
 }
 
 class CommandForm final : public RequestForm {

@@ -207,16 +207,22 @@ class RedisForm final : public RequestForm {
   [[nodiscard]] Exchange begin(std::span<const Invocation> invocations,
                                const Sending& sending) const override {
     std::string bytes;
+    std::size_t asking_at =
+        0;  // ASKING applies only to the command or transaction that follows it.
     for (const Invocation& each : invocations) {
       const RedisForm& form = form_of(each);
       if (invocations.size() > 1 && form.commands_.size() > 1)
         throw InputError('`' + form.name() +
                          "` has several commands, which no transaction can use");
-      for (const Words& words : form.commands_) bytes += encoded(words, form.values_of(each));
+      for (const Words& words : form.commands_) {
+        if (invocations.size() == 1 && &words == &words_) asking_at = bytes.size();
+        bytes += encoded(words, form.values_of(each));
+      }
     }
     if (invocations.size() > 1) bytes = "*1\r\n$5\r\nMULTI\r\n" + bytes + "*1\r\n$4\r\nEXEC\r\n";
+    if (sending.route.asking) bytes.insert(asking_at, kAsking);
     return StreamExchange{
-        .request = prelude(sending.route) + bytes,
+        .request = authentication() + bytes,
         .receive = [this, all = std::vector(invocations.begin(), invocations.end()),
                     route = sending.route,
                     replies = Replies(prelude_size(sending.route) + reply_count(invocations))](
@@ -239,14 +245,14 @@ class RedisForm final : public RequestForm {
     return dynamic_cast<const RedisForm&>(*invocation.form);
   }
 
-  // The commands that precede a request. If one fails, the reply to the request shows that.
-  [[nodiscard]] std::string prelude(const Route& route) const {
+  // If AUTH or ASKING fails, the reply to the request shows that.
+  [[nodiscard]] std::string authentication() const {
     const std::vector<std::string>& auth = options().auth;
     std::string out =
         auth.empty() ? "" : '*' + std::to_string(auth.size() + 1) + "\r\n$4\r\nAUTH\r\n";
     for (const std::string& word : auth)
       out += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
-    return route.asking ? out.append(kAsking) : out;
+    return out;
   }
   [[nodiscard]] std::size_t prelude_size(const Route& sent) const {
     return (options().auth.empty() ? 0U : 1U) + (sent.asking ? 1U : 0U);
@@ -263,8 +269,10 @@ class RedisForm final : public RequestForm {
     for (std::size_t n = 0; n < prelude_size(sent) + count; ++n) {
       auto next = scan.next_whole();
       if (!next) return Response::broken(kMalformed, true);
-      if (n >= prelude_size(sent)) replies.push_back(*std::move(next));
+      if (n != 0 || options().auth.empty()) replies.push_back(*std::move(next));
     }
+    const auto asking_at = static_cast<std::ptrdiff_t>(invocations.size() == 1 ? main_ : 0);
+    if (sent.asking) replies.erase(replies.begin() + asking_at);
     Response out = invocations.size() > 1
                        ? response_of_exec(invocations, replies, sent)
                        : response_of_commands(invocations.front(), replies, sent);
@@ -432,6 +440,10 @@ ParsedForm parse_redis_form(RequestForm::Basis basis, std::string_view rest) {
   for (rest = trimmed(rest, " \t\r\n"); !rest.empty(); rest = trimmed(rest, " \t\r\n")) {
     if (!rest.starts_with('\'')) {
       std::string word = take_word(rest);
+      const bool precedes_command = !rest.empty() && rest.front() >= 'A' && rest.front() <= 'Z';
+      if (word.size() > 1 && word.ends_with(';') && precedes_command)
+        return tl::unexpected("has " + excerpt(word, "`") +
+                              "; put a space before the `;` between commands");
       word == ";" ? void(commands.emplace_back()) : commands.back().push_back(std::move(word));
       continue;
     }

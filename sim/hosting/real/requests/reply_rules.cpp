@@ -408,20 +408,28 @@ bool has_value(const Reply& reply) {
   return reply.answer && reply.answer->result == ResultKind::value;
 }
 
-// The values that follow the first one in its list.
-std::vector<Value> later_items(const ReplyRules& rules, std::size_t index_at,
-                               const Invocation& invocation, const Response& response,
-                               ValueEncoding& seen) {
-  std::vector<Value> out;
+// Adds the other items of the list to the reply for the first. A tombstone may have no value.
+Reply with_siblings(Reply out, const ReplyRules& rules, std::size_t index_at,
+                    const Invocation& invocation, const Response& response, ValueEncoding& seen) {
+  if (!out.answer || out.answer->result == ResultKind::unavailable) return out;
+  const std::string pointer = rules.output.value_or(ReplyPart()).name;
+  const ReplyPart list = {index_at == 1 ? ReplyPart::Kind::whole : ReplyPart::Kind::member,
+                          pointer.substr(0, index_at - 1)};
+  const Datum items =
+      ReplyReader(response, invocation.values, rules.name).find(list).value_or(Datum());
   ReplyRules own = rules;
-  for (;;) {
-    std::string pointer = rules.output.value_or(ReplyPart()).name;
+  for (std::size_t n = 1; items.is_collection() && n < items.items().size(); ++n) {
     own.output = {ReplyPart::Kind::member,
-                  pointer.replace(index_at, 1, std::to_string(out.size() + 1))};
-    const Reply item = Reading(own, invocation, response, seen).reply();
-    if (!has_value(item)) return out;
-    out.push_back(item.answer.value_or(SystemAnswer{}).value);
+                  std::string(pointer).replace(index_at, 1, std::to_string(n))};
+    Reply item = Reading(own, invocation, response, seen).reply();
+    if (!has_value(item)) continue;
+    if (has_value(out)) {
+      out.siblings.push_back(item.answer.value_or(SystemAnswer{}).value);
+    } else {
+      out = std::move(item);
+    }
   }
+  return out;
 }
 
 }  // namespace
@@ -495,9 +503,9 @@ Reply ReplyRules::apply(const Invocation& invocation, const Response& response,
     throw InputError("the `output` of `" + name + "` has `*`, which is only for plain reads");
   if (response.is_complete) {
     Reply out = reply_rules::Reading(*this, invocation, response, seen).reply();
-    if (item_index_at && reply_rules::has_value(out))
-      out.siblings = reply_rules::later_items(*this, *item_index_at, invocation, response, seen);
-    return out;
+    if (!item_index_at) return out;
+    return reply_rules::with_siblings(std::move(out), *this, *item_index_at, invocation, response,
+                                      seen);
   }
   if (response.redirect) return {.redirect = response.redirect, .why = response.why};
   if (response.meaning == Meaning::refused) return Reply::of(ResultKind::unavailable, response.why);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "model/roles.hpp"
 #include "model/schedule.hpp"
@@ -32,9 +33,14 @@ class WritesResume final : public Invariant {
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
     if (has_resumed_ || failures_.empty()) return;
+    std::vector<NodeId> servers;
     for (const auto& [id, node] : world.nodes()) {
-      const bool was_tried = failures_.contains(id) && failures_.at(id) >= kTriesMin;
-      if (node.up && serves_clients(id) && !was_tried) return;
+      if (node.up && serves_clients(id)) servers.push_back(id);
+    }
+    // An unanswered write without `via` names no node, so it counts only if there was no choice.
+    const unsigned unnamed = servers.size() == 1 ? failures_[NodeId()] : 0;
+    for (const NodeId node : servers) {
+      if (failures_[node] + unnamed < kTriesMin) return;
     }
     count_judgement();
     report(at, event,
@@ -88,7 +94,7 @@ class WritesResume final : public Invariant {
     "writes-resume", "a minute after the last fault, some node accepts a write",
     "Checked on the writes that begin at least a minute after the last fault or process start. It "
     "is violated if none of them succeeds, although every node that serves clients is up and has "
-    "got two. A store that can never write again may still answer every read correctly.",
+    "got two with `via`. A store that can never write again may still answer every read correctly.",
     {.example = "timeline:\n"
                 "  - { write: key-1 }\n"
                 "  - { crash: node-3, for: 5s }\n"

@@ -129,6 +129,8 @@ class Fitter {
     groups_["all-but-last"] = {members_.begin(), members_.end() - 1};
     groups_["all-nodes"] = members_;
     groups_["other-nodes"] = other_nodes(cluster);
+    std::ranges::copy_if(servers, std::back_inserter(groups_["all-servers"]),
+                         [&cluster](NodeId node) { return is_initial_member(cluster, node); });
     for (const NodeId node : members_) {
       if (!serves(node)) non_servers_.insert(to_name(node));
     }
@@ -226,7 +228,7 @@ class Fitter {
   std::vector<Tree> repeated(const Tree& step) {
     if (step.find("for-each") == nullptr) return {step};
     const std::vector<Tree> items = items_of(*step.find("for-each"));
-    const bool over_others = step.find("for-each")->text == "other-nodes";
+    const bool is_over_nodes = groups_.contains(step.find("for-each")->text);
     const Tree* const steps = step.find("steps");
     const Tree* const label = step.find("label");
     if (steps == nullptr || !steps->is_list() ||
@@ -243,7 +245,7 @@ class Fitter {
       replace_in_text(copy, "each-value", items[turn].text);
       const auto node =
           std::ranges::find(members_, items[turn].text, [](NodeId id) { return to_name(id); });
-      if (node != members_.end() || over_others)
+      if (node != members_.end() || is_over_nodes)
         replace_in_text(copy, "each-node", items[turn].text);
       if (node != members_.end()) {
         replace_in_text(copy, "next-node",
@@ -275,7 +277,7 @@ class Fitter {
     for (Entry& entry : step.entries) {
       name_nodes(entry.value);
       if (same_name(entry.key, "workload") || find_named(kOperationKeys, entry.key) != nullptr)
-        fit_load(entry, step.find("client") != nullptr);
+        fit_load(entry, step.find("client") != nullptr, is_any_of("writes-resume", own.needs));
       if (entry.key == "after" || entry.key == "wait" || entry.key == "for") fit_wait(entry);
     }
     return true;
@@ -309,13 +311,15 @@ class Fitter {
              (spec->lacks == nullptr || spec->lacks(system, OperationKind::remove).empty())));
   }
 
-  void fit_load(Entry& entry, bool has_client) const {
+  // `keeps_via`: the step is there to try that very node.
+  void fit_load(Entry& entry, bool has_client, bool keeps_via) const {
     Tree& load = entry.value;
     if (!load.is_map()) load = make_map("keys", load.mark, load);
     if (const Tree* const via = load.find("via");
-        via != nullptr && (has_other_servers_ || non_servers_.contains(via->text)))
+        via != nullptr && !keeps_via && (has_other_servers_ || non_servers_.contains(via->text)))
       load.erase("via");
-    if (!story_.via.empty() && load.find("direct") == nullptr) load.set("via", scalar(story_.via));
+    if (!story_.via.empty() && !keeps_via && load.find("direct") == nullptr)
+      load.set("via", scalar(story_.via));
     // A request may wait for its timeout, so they go out side by side.
     const Tree* const clients = load.find("clients");
     const std::int64_t most = schedule_.cluster.clients;

@@ -471,6 +471,39 @@ TEST_CASE("a Redis request of several commands succeeds only if all of them do")
         "*2\r\n$3\r\nGET\r\n$1\r\n;\r\n");
 }
 
+TEST_CASE("ASKING directly precedes the main one of several Redis commands") {
+  const auto form = parsed_form(spec_of_request("redis :80 READONLY ; GET {key}"));
+  const std::vector reads = {plain_invocation(*form, Intent::read, "k")};
+  const Route asked{.host = "n", .port = 80, .asking = true};
+  CHECK(std::get<StreamExchange>(form->begin(reads, {.route = asked})).request ==
+        "*1\r\n$8\r\nREADONLY\r\n*1\r\n$6\r\nASKING\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n");
+  CHECK(outcome_of(reply_to_bytes(reads, asked, "+OK\r\n+OK\r\n$-1\r\n", StreamState::open, 3)) ==
+        "absent");
+}
+
+TEST_CASE("a request is rejected if it has the syntax of a shell or of a list of commands") {
+  const SystemOptions system;
+  const auto is_valid = [&system](const RequestSpec& spec) {
+    return RequestForm::parse("test", spec, {.system = &system}).has_value();
+  };
+  for (const char* const each :
+       {"echo {value}|./put", "./put >/dev/null", "./put 2>&1", "./put <x", "./a && ./b"})
+    CHECK_MESSAGE(!is_valid({.command = each, .before = {}}), each);
+  for (const char* const each : {"./put '|' \\>", "./put x>1", "./put {peers|{address}:80|;}"})
+    CHECK_MESSAGE(is_valid({.command = each, .before = {}}), each);
+  CHECK_FALSE(is_valid(spec_of_request("redis :80 READONLY; GET {key}")));
+}
+
+TEST_CASE("a sibling without a value hides no other") {
+  const auto form = parsed_form(reading("/values/*"));
+  const auto reply =
+      reply_to_bytes({plain_invocation(*form, Intent::read, "k")}, kRoute,
+                     http_reply(200, R"({"values": [null, "client-1/1", "", "client-1/2"]})"),
+                     StreamState::closed, 99);
+  CHECK(outcome_of(reply) == "=client-1/1");
+  CHECK(reply.value_or(Reply()).siblings == std::vector<Value>{"client-1/2"});
+}
+
 TEST_CASE("a simple string of Redis may be as long as any value") {
   const std::string value = kValue + std::string(100'000, '.');
   const auto form = parsed_form(spec_of_request("redis :80 GET {key}"));

@@ -76,7 +76,8 @@ TEST_CASE("credentials, TLS and a command that creates the database become setti
 
 TEST_CASE("a command that cannot be followed is rejected with the reason") {
   const std::vector<std::pair<std::string, std::string>> all = {
-      {"curl -sF a=b localhost/k", "`-F` is not supported"},
+      {"curl -sI localhost/k", "`-I` is not supported"},
+      {"curl -F a=b -d c localhost/k", "`-F` cannot be combined"},
       {"curl --digest -u a:b localhost/k", "`--digest` is not supported"},
       {"curl localhost/k -d", "`-d` needs a value"},
       {"curl -d a", "no URL"},

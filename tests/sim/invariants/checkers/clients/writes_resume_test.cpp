@@ -22,7 +22,8 @@ void refuse_writes(Story& story, std::uint32_t nodes) {
 TEST_CASE("writes-resume rejects a cluster in which every node refuses writes") {
   Story story({kName});
   refuse_writes(story.cluster().at(2min), 3);
-  check_says(story.end(), "no node accepted a write");
+  check_says(story.end(),
+             "no node accepted a write, although nothing had disturbed the cluster since 0.002s");
 }
 
 TEST_CASE("writes-resume accepts a cluster in which only the leader takes writes") {
