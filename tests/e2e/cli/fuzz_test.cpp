@@ -92,7 +92,7 @@ TEST_CASE("fuzz command: what it cannot do is said before the first seed, with e
       {{"fuzz", kFuzz, "--seeds", "a..9"}, "`a..9` is not a range of seeds"},
       {{"fuzz", kFuzz, "--seeds", "1..9", "--runs", "4"}, "--runs cannot be combined with --seeds"},
       {{"fuzz", kFuzz, "--seeds", "1..9", "--seed", "4"}, "--seed cannot be combined with --seeds"},
-      {{"fuzz", kFuzz, "--runs", "0"}, "--runs: `0` is not valid"},
+      {{"fuzz", kFuzz, "--runs", "0"}, "--runs 0 runs only the checkup"},
       {{"fuzz", kFuzz, "--seed", "18446744073709551615"}, "there are not 1000 seeds from"},
       {{"fuzz", kFuzz, "-j", "0"}, "-j: `0` is not valid\n  hint: a whole number from 1"},
       {{"fuzz", kFuzz, "-x", "--max-failures", "3"}, "-x means --max-failures 1"},
