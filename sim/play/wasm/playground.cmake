@@ -30,7 +30,7 @@ function(wasm_library name folder)
   rejoin_unity(${name})
 endfunction()
 wasm_library(rejoin_scenario sim/scenario *)
-wasm_library(rejoin_explore sim/explore explain/* shrink/* signature trial)
+wasm_library(rejoin_explore sim/explore explain/* fuzz/checkup/premise shrink/* signature trial)
 wasm_library(rejoin_reports reports cause/* diagram metric terminal/page run/caveats run/failures
   run/run_page run/page_faults run/page_incident run/page_rows run/page_values run/transactions
   requests scope shell_word)
