@@ -277,7 +277,8 @@ class Fitter {
     for (Entry& entry : step.entries) {
       name_nodes(entry.value);
       if (same_name(entry.key, "workload") || find_named(kOperationKeys, entry.key) != nullptr)
-        fit_load(entry, step.find("client") != nullptr, is_any_of("writes-resume", own.needs));
+        fit_load(entry, step.find("client") != nullptr,
+                 std::ranges::count(own.needs, "writes-resume") != 0);
       if (entry.key == "after" || entry.key == "wait" || entry.key == "for") fit_wait(entry);
     }
     return true;
