@@ -16,7 +16,8 @@ data, started = {}, time.monotonic()
 
 def ask(host, method, path, body=b""):
     with socket.create_connection((host, 8080), 0.5) as peer:
-        peer.sendall(f"{method} {path} HTTP/1.1\r\nCopy: 1\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body)
+        copy = "" if habit == "gateway" else "Copy: 1\r\n"
+        peer.sendall(f"{method} {path} HTTP/1.1\r\n{copy}Content-Length: {len(body)}\r\n\r\n".encode() + body)
         head, _, reply = peer.makefile("rb").read().partition(b"\r\n\r\n")
     return int(head.split()[1]), reply
 

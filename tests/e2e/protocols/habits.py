@@ -142,7 +142,8 @@ class Checkup(HabitCase):
         flags = "--set=nemesis.tolerates=[kills, partitions]", "--set=check=[last-reads-answered, writes-resume]"
         behind = f"""{{ roles: {{ gate: {{ nodes: 1, data: false, program: {STORE} gateway node-2, {self.REQUESTS} }},
                                   store: {{ nodes: 2, {store} }} }} }}"""
-        fixed = f"{{ nodes: 2, system: {{ {store}, {self.REQUESTS} }} }}"
+        read_only = f"per-node: {{ node-2: {{ program: {STORE} formed }} }}"
+        fixed = f"{{ nodes: 2, system: {{ {store}, {read_only}, {self.REQUESTS} }} }}"
         for cluster, more in (behind, []), (fixed, ["--set=incidents.cut-in-turn.checkup.via=node-1"]):
             self.assertEqual(self.checkup(1, "cut-in-turn", cluster, *flags, *more)["brief"], "the healed cluster accepts no write")
 
