@@ -13,5 +13,6 @@ timeline:
   - { at: 4s, write: key-6..key-10 }
   - { at: 10s, isolate: leader, for: 8s }
   - { at: 90s, read: key-1..key-10 }
+  - { at: 91s, write: key-11 }
 limits: { audit: true }
-check: [acknowledgements-durable, recovery-complete, repairs-complete, healthy-cluster-serves]
+check: [acknowledgements-durable, recovery-complete, repairs-complete, healthy-cluster-serves, writes-resume]
