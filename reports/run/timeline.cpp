@@ -275,6 +275,22 @@ bool cites_row(const RunRecord& record, const CauseLink& link, const Transition&
          });
 }
 
+// The summary also explains a wrong read to which no check objects. Its cause is only a sentence.
+std::set<std::string> steps_of_tolerated_read(const RunRecord& record,
+                                              const std::vector<Transition>& rows) {
+  const auto read = first_wrong_read(record);
+  if (read == record.reads.end() || !std::ranges::all_of(record.violations, &Violation::expected))
+    return {};
+  std::set<std::string> out;
+  const std::string why = read->why + '.';
+  for (const Transition& row : rows) {
+    for (const char next : std::string_view(" ,.;:)")) {
+      if (why.find("step " + row.label + next) != std::string::npos) out.insert(row.label);
+    }
+  }
+  return out;
+}
+
 // Returns the indexes of the halts, of the symptom, and of the events that the causes name.
 std::set<std::size_t> essential_rows(const RunRecord& record, const std::vector<Transition>& rows,
                                      const ShownCauses& causes) {
@@ -295,6 +311,7 @@ std::set<std::size_t> essential_rows(const RunRecord& record, const std::vector<
     return is_wrong(each) && !each.is_at_non_owner && each.operation.invoked >= since;
   });
   if (!has_read && read != record.reads.end()) labels.insert(read->operation.label);
+  labels.merge(steps_of_tolerated_read(record, rows));
   std::set<std::size_t> out;
   std::set<std::string> halts;  // A node that is restarted may halt in the same way many times.
   for (std::size_t i = 0; i < rows.size(); ++i) {

@@ -48,6 +48,24 @@ check: [operations-succeed]
                 self.assertRegex(why, rf"{evidence}.*\(step real\).* Reruns confirm the cause: step real\.")
                 self.assertNotRegex(why, "harmless|were lost|cut off")
 
+    def test_the_table_has_the_steps_behind_an_unchecked_stale_read(self):
+        why, _ = self.screen("""seed: 3098
+replicate: { primary: { acks: primary, lag: 30s, unclean: false, fence: false } }
+cluster: { nodes: 7, partitions: 1, clients: 2, replication: 2 }
+membership: { detector: heartbeat, interval: 1s, timeout: 100ms, remove-after: never }
+network: { latency: 1ms }
+raft: { heartbeat: 150ms, election: 2s..4s, pre-vote: false }
+client: { timeout: 3s, try-timeout: 600ms }
+timeline:
+  - { label: harmless, slow-cpu: { target: nodes, service: 1us }, for: 30s, may-miss: true }
+  - { label: s1, at: 3s, workload: { keys: key-1..key-4, for: 25s, clients: 2, think: 300ms..900ms }, background: true }
+  - { label: s2, at: 6s, cut: { from: nodes, to: primary(key-1) }, for: 20s }
+  - { label: s3, at: 14s, crash: primary(key-1), for: 15s }
+  - { label: s4, at: 45s, read: key-1..key-4 }
+expect: { metrics: { failovers: { at-most: 0 } } }
+""")
+        self.assertIn("in step s1", why)
+
     def test_a_write_waits_for_a_follower_that_is_still_in_sync(self):
         why, _ = self.screen(ONE_PARTITION + """replicate: { primary: { acks: in-sync, lag: 1h } }
 timeline: [{ label: cut, at: 5s, isolate: node-3, for: 1m }, write: a]
