@@ -316,7 +316,7 @@ if(REJOIN_REAL)
   rejoin_test("e2e/protocols: the checkup covers other roles, and says what it did not test" TIER default
     TARGETS rejoin COMMAND python3 -B ${here}/e2e/protocols/habits.py ${rejoin} Checkup Kernel)
   rejoin_test("e2e/protocols: init with the habits of public stores" TIER extended
-    TARGETS rejoin COMMAND python3 -B ${here}/e2e/protocols/habits.py ${rejoin} Requests Clusters)
+    TARGETS rejoin COMMAND python3 -B ${here}/e2e/protocols/habits.py ${rejoin} Requests Clusters Failover)
   rejoin_test("e2e/protocols: init with gRPC" TIER extended TARGETS rejoin
     PACKAGES openssl python3-h2 python3-protobuf COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Grpc)
   rejoin_test("e2e/protocols: init tests etcd through gRPC with TLS" TIER nightly TARGETS rejoin

@@ -90,7 +90,8 @@ SeedSources read_picked(Tree& file, ReadContext& in) {
   SeedSources out;
   if (file.find("checkup") != nullptr) out.story = fit_story(file, in.vocabulary, in.problems);
   out.nemesis = read_schedule(in);
-  if (out.story) complete_story(in.schedule);
+  if (out.story)
+    complete_story(in.schedule, *out.story, out.nemesis ? out.nemesis->primary : NodeId());
   for (const Step& step : in.schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr && operate->expect && asks_around(file))

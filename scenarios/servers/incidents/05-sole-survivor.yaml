@@ -7,6 +7,7 @@ timeline:
   - { label: formed, wait: converged }
   - { label: T1, crash: { target: last-node, of: process } }
   - { label: T2, write: { keys: [key-1..key-3, new-1..new-6], via: first-node } }
+  - { label: elected, after: noticed, write: missed-1..missed-12, needs: redundancy-returns }
   - { label: T3, after: 2s, end: T1 }
   - { label: T4, wait: converged }
   - label: T5
@@ -22,3 +23,11 @@ timeline:
     for-each: all-servers
     steps:
       - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }
+  # The others now need the node that missed writes.
+  - { label: again, crash: { target: middle-minority, of: process }, needs: redundancy-returns }
+  - { label: failed-over, after: forgotten, wait: true, needs: redundancy-returns }
+  - label: still
+    for-each: all-servers
+    steps:
+      - { write: { keys: still-each-turn-1..still-each-turn-2, via: each-node, clients: 1 }, needs: redundancy-returns }
+  - { label: back, end: again }

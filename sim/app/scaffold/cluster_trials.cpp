@@ -65,6 +65,9 @@ ClusterFindings share_keys(const TrialRuns& trials, const SystemKeys& keys, std:
     for (auto& [node, its] : group) its = its == from ? to : its;
   }
   ClusterFindings out{.misses_keys = !misses.empty()};
+  std::set<NodeId> writers;
+  for (const auto& [key, node] : writer) writers.insert(node);
+  if (writers.size() == 1) out.sole_writer = *writers.begin();
   const auto apart = std::ranges::find_if(
       misses, [&](const Operation* each) { return group[each->via] != group[writer[each->key]]; });
   if (apart == misses.end()) return out;
@@ -72,6 +75,39 @@ ClusterFindings share_keys(const TrialRuns& trials, const SystemKeys& keys, std:
       fmt::format("{}{} still answered NOT FOUND for {}, {} after {} had acknowledged it",
                   have_talked ? "" : "they never exchanged a packet, and ", to_name((*apart)->via),
                   (*apart)->key, pause, to_name(writer[(*apart)->key]));
+  return out;
+}
+
+// Returns how many of the groups, from the first on, the others have done without.
+std::ptrdiff_t cut_in_turn(const TrialRuns& trials, const SystemKeys& keys,
+                           const std::vector<std::vector<NodeId>>& groups) {
+  // Every turn has the same keys, so one of them cuts off the shard of each.
+  constexpr std::size_t kKeys = 3;
+  std::string steps;
+  for (std::size_t turn = 0; turn < groups.size(); ++turn) {
+    std::string names;
+    for (const NodeId node : groups[turn]) append_item(names, to_name(node));
+    // redundancy-returns allows a minute, which leaves a margin for a slow election.
+    steps += fmt::format(
+        "  - {{ label: cut-{}, after: {}s, partition: [[{}], [others]], may-miss: true }}\n"
+        "  - {{ after: 25s, wait: true }}\n",
+        turn, turn == 0 ? 0 : 10, names);
+    for (NodeId node(1); node.value <= trials.cluster().nodes; node = node.next()) {
+      if (std::ranges::count(groups[turn], node) == 0)
+        steps += fmt::format(
+            "  - {{ label: turn{0}-{1}, write: {{ keys: key-1..key-{2}, via: {1} }} }}\n", turn,
+            to_name(node), kKeys);
+    }
+    steps += fmt::format("  - {{ end: cut-{} }}\n", turn);
+  }
+  const TrialRun run = trials.ask(keys, steps);
+  std::map<std::string, std::set<Key>> written;
+  for (const Operation& each : run.record.history) {
+    if (each.result == ResultKind::ok)
+      written[each.label.substr(0, each.label.find('-'))].insert(each.key);
+  }
+  std::ptrdiff_t out = 0;
+  while (written[fmt::format("turn{}", out)].size() == kKeys) ++out;
   return out;
 }
 
@@ -135,6 +171,18 @@ NodeId find_impatient_node(const TrialRuns& trials, const SystemKeys& keys) {
   // A node that cannot restart at all is for the test to report.
   return trials.ask(keys, restart(to_name(run.ended_node))).ended.empty() ? run.ended_node
                                                                           : NodeId();
+}
+
+std::vector<NodeId> find_indispensable(const TrialRuns& trials, const SystemKeys& keys,
+                                       std::vector<std::vector<NodeId>> groups) {
+  // An earlier cut may have done lasting harm, which is for the test to report. Only the first
+  // turn of a run can therefore show that a group is needed.
+  while (!groups.empty()) {
+    const std::ptrdiff_t spared = cluster_trials::cut_in_turn(trials, keys, groups);
+    if (spared == 0) return groups.front();
+    groups.erase(groups.begin(), groups.begin() + spared);
+  }
+  return {};
 }
 
 // Redis cluster specification, "Scaling reads using replica nodes".

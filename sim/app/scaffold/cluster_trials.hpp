@@ -1,10 +1,11 @@
-// Tries what the nodes of a program do together, in runs without outages. `write` and `read` must
-// work, and there must be several nodes.
+// Tries what the nodes of a program do together. `write` and `read` must work, and there must be
+// several nodes.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/app/scaffold/trial_runs.hpp"
 
@@ -13,6 +14,7 @@ namespace rejoin::app {
 struct ClusterFindings {
   std::string problem{};     // why the nodes are not a cluster, as a clause; empty if they are
   bool misses_keys = false;  // Some node has answered `read` of a written key with NOT FOUND.
+  NodeId sole_writer{};      // if only one node has accepted writes
 };
 // Writes through each node, and reads everything through each node.
 [[nodiscard]] ClusterFindings try_cluster(const TrialRuns& trials, const SystemKeys& keys);
@@ -24,6 +26,12 @@ struct ClusterFindings {
 // Restarts the other nodes while node-1 is down. Returns one that then exits, although it can
 // restart in a healthy cluster.
 [[nodiscard]] NodeId find_impatient_node(const TrialRuns& trials, const SystemKeys& keys);
+
+// Cuts off each group of nodes in turn. Returns the first without which even a new cluster cannot
+// write some key, or else nothing.
+[[nodiscard]] std::vector<NodeId> find_indispensable(const TrialRuns& trials,
+                                                     const SystemKeys& keys,
+                                                     std::vector<std::vector<NodeId>> groups);
 
 struct RedisShards {
   std::string direct_read{};  // that replicas answer too

@@ -129,6 +129,50 @@ void allow_for_join_order(TrialRuns& trials, ProgramLook& look) {
                              "on-failure` starts it again. Remove that if such an exit is a bug.");
 }
 
+// Whether the nodes of the store are all the replicas that the checkup stops and cuts off.
+bool is_store_replicated(const ClusterOptions& cluster) {
+  return std::ranges::all_of(cluster.roles, [&cluster](const Role& role) {
+    return role.system.deployment.is_one_shot || role.holds_data == (&role == &cluster.roles[0]);
+  });
+}
+
+bool is_fixed_primary(const TrialRuns& trials, const ProgramLook& look, NodeId sole_writer) {
+  const auto is_needed = [&](NodeId node) {
+    return !find_indispensable(trials, look.keys, {{node}}).empty();
+  };
+  // An elected leader of two nodes cannot be replaced either, but it needs the other one.
+  return !sole_writer.is_none() && is_needed(sole_writer) &&
+         (look.nodes > 2 || !is_needed(NodeId(3 - sole_writer.value)));
+}
+
+void look_at_failover(const TrialRuns& trials, NodeId sole_writer, bool compares,
+                      ProgramLook& look) {
+  if (is_fixed_primary(trials, look, sole_writer)) {
+    look.primary = sole_writer;
+    look.start.notes.push_back("Only " + trials.title_of(sole_writer) +
+                               " accepted writes, and no other node took over within 25s of a cut. "
+                               "Remove `nemesis.primary` if one can.");
+  }
+  if (compares || look.nodes < 3 || trials.file().find("check") != nullptr) return;
+  // The incidents count their minorities from the last node too.
+  std::vector<std::vector<NodeId>> minorities;
+  for (std::uint32_t n = 0; n < look.nodes; ++n) {
+    if (n % ((look.nodes - 1) / 2) == 0) minorities.emplace_back();
+    minorities.back().emplace_back(look.nodes - n);
+  }
+  const std::vector<NodeId> needed = look.primary.is_none()
+                                         ? find_indispensable(trials, look.keys, minorities)
+                                         : std::vector{look.primary};
+  look.survives_minorities = needed.empty();
+  if (needed.empty()) return;
+  std::string names;
+  for (const NodeId node : needed) append_item(names, trials.title_of(node));
+  look.start.notes.push_back(
+      "Without " + names +
+      ", some key could not be written after 25s, so `redundancy-returns` is "
+      "not checked. Add it if they should have.");
+}
+
 void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
   const auto attempt = [&](const char* key) {
     if (std::string how = try_given(trials, key, look.keys); !how.empty())
@@ -165,6 +209,8 @@ void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
     look.uncomparable = try_comparing(trials, look.keys).obstacle;
   attempt("leave");
   if (is_cluster && trials.given("restart").empty()) allow_for_join_order(trials, look);
+  if (is_cluster && is_store_replicated(trials.cluster()))
+    look_at_failover(trials, cluster.sole_writer, compares && look.uncomparable.empty(), look);
   // This comes last, because it turns on a check that could fail the other trials.
   attempt("repaired");
 }

@@ -34,6 +34,8 @@ struct ProgramLook {
   std::string no_cluster{};          // why the nodes are not a cluster
   std::string uncomparable{};        // why replicas-converge could not be decided
   bool has_measured_copies = false;  // and has set `cluster.replication`
+  NodeId primary{};                  // if no other node accepts writes, even without it
+  bool survives_minorities = false;  // This is tried only if the copies are not compared.
   std::string value_size{};          // the longest that it accepted; empty: only short values
 
   // Whether the healthy system is a cluster that serves all requests of the test.

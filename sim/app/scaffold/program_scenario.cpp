@@ -82,6 +82,7 @@ class Author {
     // Many seeds have too few restarts, and no idle time.
     if (bounds_resources || is_behind_one_node) {
       std::vector<std::string> optional = {"writes-resume"};
+      if (look_.survives_minorities) optional.emplace_back("redundancy-returns");
       if (bounds_resources) optional.insert(optional.begin(), "resources-are-bounded");
       by_default(by_default(file_, "expect", sim::make_map({})), "vacuous", list_of(optional));
     }
@@ -335,6 +336,8 @@ class Author {
     nemesis.erase("tolerates");
     if (look_.first_step > 1s)
       by_default(nemesis, "from", sim::make_scalar(to_text(look_.first_step)));
+    if (!look_.primary.is_none())
+      by_default(nemesis, "primary", sim::make_scalar(to_name(look_.primary)));
     const std::string size = look_.stores_values ? look_.value_size : "100KiB";
     if (!size.empty()) by_default(nemesis, "value-size", sim::make_scalar(size));
     if (nemesis.find("value-size") == nullptr)
@@ -349,6 +352,7 @@ class Author {
       out.emplace_back("replicas-converge");
     if (!trials_.cluster().system.sharding.repaired.empty())
       out.emplace_back("no-stale-read-after-repair");
+    if (look_.survives_minorities) out.emplace_back("redundancy-returns");
     return out;
   }
 

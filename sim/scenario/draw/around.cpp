@@ -131,6 +131,7 @@ class Drawer {
     const bool is_special =
         (is_first && (has_text("first") || has_text("others"))) ||
         cluster.capacities.contains(node) || cluster.initial_logs.contains(node) ||
+        (around_.nemesis != nullptr && node == around_.nemesis->primary) ||
         node == only_coordinator(schedule_) || is_read_as_owner(node, schedule_) ||
         std::ranges::count(schedule_.limits.core, select(node)) != 0;
     return std::tuple(role != nullptr ? role->name : "", site - schedule_.topology.sites.begin(),

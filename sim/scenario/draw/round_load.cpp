@@ -16,6 +16,10 @@ std::string through(NodeId via) {
   return via.is_none() ? "" : ", via: " + to_name(via);
 }
 
+std::string through_writer(const Nemesis& nemesis, NodeId via) {
+  return through(nemesis.primary.is_none() ? via : nemesis.primary);
+}
+
 std::string percent(std::uint32_t ppm) {
   return to_text(ParamValue(Share{ppm}));
 }
@@ -24,7 +28,8 @@ std::string percent(std::uint32_t ppm) {
 }  // namespace round_load
 
 void RoundLoad::fill(MonotonicTime at) {
-  add(at, "write", "write: " + all_keys());
+  add(at, "write",
+      "write: { keys: " + all_keys() + round_load::through_writer(nemesis_, {}) + " }");
   // A wrong `value` shows only in the reads of a client, which a node may refuse as not its own.
   add(at, "read", "read: key-1..key-" + std::to_string(std::min(nemesis_.keys, 24U)));
   add(at, "check", "wait: converged");
@@ -69,7 +74,7 @@ void RoundLoad::bulk(MonotonicTime at, NodeId via) {
   add(at, "bulk",
       std::string("workload: { keys: long-1, mix: { write: 100% }, operations: ") +
           (is_single ? "1" : "24") + ", value-size: " + to_text(ParamValue(size)) +
-          round_load::through(via) + " }");
+          round_load::through_writer(nemesis_, via) + " }");
 }
 
 void RoundLoad::steady(MonotonicTime at, Duration length, NodeId via) {
@@ -122,7 +127,8 @@ void RoundLoad::operate(MonotonicTime at, const std::string& operation,
                         const std::string& arguments, NodeId via) {
   const ClientId client(++last_client_ % schedule_.cluster.clients + 1);
   add(at, operation,
-      operation + ": { " + arguments + round_load::through(via) + " }, client: " + to_name(client));
+      operation + ": { " + arguments + round_load::through_writer(nemesis_, via) +
+          " }, client: " + to_name(client));
 }
 
 void RoundLoad::add(MonotonicTime at, const std::string& name, const std::string& action) {

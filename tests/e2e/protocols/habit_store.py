@@ -8,15 +8,17 @@ import json
 import os
 import socket
 import sys
+import threading
 import time
+from pathlib import Path
 
-habit, *arguments = sys.argv[1:]
+habit, *arguments = ",".join(sys.argv[1:]).split(",")
 data, started = {}, time.monotonic()
 
 
 def ask(host, method, path, body=b""):
     with socket.create_connection((host, 8080), 0.5) as peer:
-        copy = "" if habit == "gateway" else "Copy: 1\r\n"
+        copy = "" if habit == "gateway" else f"Copy: {socket.gethostname()}\r\n"
         peer.sendall(f"{method} {path} HTTP/1.1\r\n{copy}Content-Length: {len(body)}\r\n\r\n".encode() + body)
         head, _, reply = peer.makefile("rb").read().partition(b"\r\n\r\n")
     return int(head.split()[1]), reply
@@ -34,7 +36,39 @@ def with_siblings(method, path, body):
     return 200, b""
 
 
+def with_majority(method, path, sender, body):
+    """A write needs two of three nodes. With `behind`, a node that has missed one never counts again."""
+    lost = Path("/data/lost")
+    if method == "GET":
+        return (200, data[path]) if path in data else (404, b"")
+    if method == "LOSE":
+        lost.write_bytes(body)
+        return 200, b""
+    if method == "PUT":
+        behind = lost.read_text() if lost.exists() and habit == "behind" else ""
+        reached = []
+        for peer in arguments:
+            with contextlib.suppress(OSError):
+                if peer != behind and ask(peer, "COPY", path, body)[0] == 200:
+                    reached.append(peer)
+        if not reached:
+            return 503, b""
+        for peer in set(arguments) - set(reached):
+            for node in "localhost", *reached:
+                ask(node, "LOSE", "/", peer.encode())
+    elif method != "COPY" or (habit == "behind" and lost.exists() and lost.read_text() == sender):
+        return 405, b""
+    data[path] = body
+    return 200, b""
+
+
 def answer(method, path, headers, body):
+    if habit in ("majority", "behind"):
+        return with_majority(method, path, headers.get("copy"), body)
+    if habit == "primary" and socket.gethostname() != arguments[0]:
+        return ask(arguments[0], method, path) if method == "GET" else (403, b"")
+    if habit == "sharded" and "copy" not in headers:
+        return ask(f"node-{sum(path.encode()) % 3 + 1}", method, path, body)
     if habit == "gateway":
         return ask(arguments[0], method, path, body)
     if path == "/form":
@@ -53,7 +87,7 @@ def answer(method, path, headers, body):
         if b'name="file"; filename=' not in part:
             return 400, b""
         body = part.partition(b"\r\n\r\n")[2].removesuffix(b"\r\n")
-    for peer in [] if "copy" in headers else arguments:
+    for peer in [] if "copy" in headers or habit == "primary" else arguments:
         # `strict` refuses a write unless all of its peers have it, and keeps its data in a file.
         # `gives-up` then refuses all later writes too.
         try:
@@ -120,6 +154,11 @@ def serve_redis(file):
             return
 
 
+def serve(client):
+    with contextlib.suppress(OSError, ValueError), client, client.makefile("rwb") as stream:
+        (serve_redis if is_redis else serve_http)(stream)
+
+
 def shell():
     """A client that reads one statement, prints YAML, and exits with 0 even after an error."""
     verb, key, *value = sys.stdin.read().split()
@@ -140,5 +179,7 @@ is_redis = habit in ("shards", "terse", "follows")
 listener = socket.create_server(("", int(arguments[0]) if habit == "follows" else 6379 if is_redis else 8080))
 print("listening", end="", flush=True)
 while True:
-    with contextlib.suppress(OSError, ValueError), listener.accept()[0] as client, client.makefile("rwb") as stream:
-        (serve_redis if is_redis else serve_http)(stream)
+    if habit in ("majority", "behind", "sharded"):
+        threading.Thread(target=serve, args=[listener.accept()[0]]).start()
+    else:
+        serve(listener.accept()[0])

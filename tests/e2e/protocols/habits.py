@@ -1,6 +1,7 @@
 """habits.py REJOIN [CLASS]: `init` and the checkup give true results for stores with common habits."""
 
 import json
+import re
 import shutil
 import unittest
 from pathlib import Path
@@ -115,6 +116,43 @@ timeline: [{{ write: {{ key: key-1, via: node-2 }}, expect: ok }}, {{ read: key-
             self.assertIn(part, self.scenario())
         output = self.rejoin(1, "run", "scenario.yaml", "--set", "incident=missed-writes", "--set", "limits.settle=5s")
         self.assertIn("violated replicas-converge", output)
+
+
+class Failover(HabitCase):
+    TRIO = ("--set", "cluster.nodes=3")
+
+    def incident(self, status, name, *flags):
+        return self.rejoin(status, "run", "scenario.yaml", f"--set=incident={name}", *flags)
+
+    def test_a_node_that_never_catches_up_fails_once_the_majority_needs_it(self):
+        # Neither store repairs its data, and only the second one stops using a node that lacks some.
+        only = "--set=check=[writes-resume, redundancy-returns]", "--set=expect.vacuous=[]"
+        for habit, status in ("majority", 0), ("behind", 1):
+            self.init(0, f"{STORE} {habit} {{others}}", *self.TRIO, *PLAIN)
+            self.assertRegex(self.scenario(), r"check: .*redundancy-returns")
+            for name in "sole-survivor", "cut-in-turn":
+                output = self.incident(status, name, *only, "--set=client.try-timeout=2s", "--set=client.timeout=2s")
+                self.assertEqual("violated redundancy-returns" in output, habit == "behind", output)
+
+    def test_a_fixed_primary_gets_the_faults_that_need_its_writes_and_need_not_fail_over(self):
+        output = self.init(0, f"{STORE} primary node-2", *self.TRIO, *PLAIN)
+        self.assertIn("Without node-2, some key could not be written", output)
+        self.assertIn("primary: node-2", self.scenario())
+        self.assertNotRegex(self.scenario(), r"check: .*redundancy-returns")
+        # It keeps its data in memory, so only the incidents that stop it can fail.
+        self.incident(0, "missed-overwrites")
+        self.assertIn("violated linearizable", self.incident(1, "lone-power-loss"))
+        self.assertIn("VACUOUS", self.incident(1, "lone-power-loss", "--set=nemesis.primary=node-1"))
+        self.assertIn("such as node-1", self.incident(2, "relapse", "--set=nemesis.primary=node-9"))
+        for seed in range(1, 5):
+            self.incident(0, "missed-overwrites", f"--seed={seed}", "--out=schedule=drawn.yaml")
+            drawn = " ".join((self.folder / "drawn.yaml").read_text().split())
+            self.assertEqual(set(re.findall(r"via: (node-\d)", drawn)), {"node-2"})
+            self.assertNotIn("via:", drawn.partition("checkup-reads")[2])
+
+    def test_shards_without_replicas_need_not_survive_a_minority(self):
+        self.assertIn("`redundancy-returns` is not checked", self.init(0, f"{STORE} sharded", *self.TRIO, *PLAIN))
+        self.assertNotRegex(self.scenario(), r"check: .*redundancy-returns|primary:")
 
 
 class Checkup(HabitCase):

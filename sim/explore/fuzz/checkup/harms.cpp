@@ -92,6 +92,7 @@ constexpr Harm kHarms[] = {
     {"rebalance-finishes", "rebalancing gets stuck"},
     {"rebalance-keeps-copies", "rebalancing drops copies of a write"},
     {"recovery-complete", "a node does not recover its durable data"},
+    {"redundancy-returns", "the recovered cluster does not survive another outage"},
     {"repair-is-bounded", "a repair does not finish", "unfinished"},
     {"repair-is-bounded", "a repair wastes work"},
     {"repairs-complete", "a completed repair has missed data"},

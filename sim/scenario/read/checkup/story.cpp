@@ -25,6 +25,14 @@ struct Condition {
   const char* remedy;
 };
 
+bool is_checked(const Schedule& schedule, std::string_view invariant) {
+  return std::ranges::count(schedule.check, invariant) != 0;
+}
+
+bool checks_late_writes(const Schedule& schedule) {
+  return is_checked(schedule, "writes-resume") || is_checked(schedule, "redundancy-returns");
+}
+
 bool is_builtin_store(const Schedule& schedule) {
   return capabilities_of(schedule).has_node_options;
 }
@@ -65,10 +73,13 @@ const std::vector<Condition> kConditions = {
      },
      "all nodes hold data", "describe a proxy or a coordinator in `cluster.roles`"},
     {"writes-resume",
-     [](const Schedule& schedule, const Nemesis&) {
-       return std::ranges::count(schedule.check, "writes-resume") != 0;
-     },
+     [](const Schedule& schedule, const Nemesis&) { return checks_late_writes(schedule); },
      "the file does not check that writes resume", "add `writes-resume` to `check`"},
+    {"redundancy-returns",
+     [](const Schedule& schedule, const Nemesis&) {
+       return is_checked(schedule, "redundancy-returns");
+     },
+     "the file does not check that redundancy returns", "add `redundancy-returns` to `check`"},
     {"large-values",
      [](const Schedule&, const Nemesis& nemesis) { return nemesis.value_bytes != 0; },
      "all values are short", "set `nemesis.value-size`"}};
@@ -99,9 +110,20 @@ void replace_in_text(Tree& tree, const std::string& word, const std::string& wit
   for (Entry& entry : tree.entries) replace_in_text(entry.value, word, with);
 }
 
+// The number of steps that change keys through `via`.
+// NOLINTNEXTLINE(misc-no-recursion): the YAML reader limits the depth.
+std::size_t changes_through(const Tree& tree, std::string_view via) {
+  const Tree* const own = tree.find("via");
+  std::size_t out = own != nullptr && own->text == via ? 1 : 0;
+  for (const Tree& item : tree.items) out += changes_through(item, via);
+  for (const Entry& entry : tree.entries)
+    out += entry.key == "read" ? 0 : changes_through(entry.value, via);
+  return out;
+}
+
 class Fitter {
  public:
-  Fitter(ReadContext& in, const Nemesis& nemesis, Story& story)
+  Fitter(ReadContext& in, const Nemesis& nemesis, const Tree& timeline, Story& story)
       : in_(in), schedule_(in.schedule), nemesis_(nemesis), story_(story) {
     const ClusterOptions& cluster = schedule_.cluster;
     const auto holders = nodes_that(cluster, &Role::holds_data);
@@ -121,12 +143,16 @@ class Fitter {
     if (members_.empty()) return;
     // The last node is the one that stories cut off and write to, so it has to take requests.
     std::ranges::stable_partition(members_, std::not_fn(serves));
+    if (!nemesis_.primary.is_none()) place_primary(timeline);
     const auto half = static_cast<std::ptrdiff_t>(std::max<std::size_t>(members_.size() / 2, 1));
     const auto first = std::find_if(members_.begin(), members_.end() - 1, serves);
     groups_["first-node"] = {first == members_.end() - 1 ? members_.front() : *first};
     groups_["last-node"] = {members_.back()};
     groups_["last-half"] = {members_.end() - half, members_.end()};
     groups_["all-but-last"] = {members_.begin(), members_.end() - 1};
+    const auto minority = static_cast<std::ptrdiff_t>((members_.size() - 1) / 2);
+    groups_["middle-minority"] = {members_.end() - 2 * minority, members_.end() - minority};
+    groups_["last-minority"] = {members_.end() - minority, members_.end()};
     groups_["all-nodes"] = members_;
     groups_["other-nodes"] = other_nodes(cluster);
     std::ranges::copy_if(servers, std::back_inserter(groups_["all-servers"]),
@@ -178,6 +204,16 @@ class Fitter {
   }
   [[nodiscard]] Tree scalar(std::string text) const {
     return make_scalar(std::move(text), mark_of(in_.file, "checkup", {}));
+  }
+
+  // The primary plays the part through which the story mostly writes.
+  void place_primary(const Tree& timeline) {
+    const auto primary = std::ranges::find(members_, nemesis_.primary);
+    if (changes_through(timeline, "last-node") > changes_through(timeline, "first-node")) {
+      std::rotate(primary, primary + 1, members_.end());
+    } else {
+      std::rotate(members_.begin(), primary, primary + 1);
+    }
   }
 
   std::optional<Omission> omission_of_class(const std::string& name) {
@@ -267,7 +303,9 @@ class Fitter {
     const Tree* const ended = step.find("end");
     Story own;
     if (const Tree* const needs = step.find("needs")) read_needs(in_, *needs, own);
-    if (unmet(own.needs) || (step.find("delete") != nullptr && !can_delete()) ||
+    const bool needs_minority = std::ranges::count(own.needs, "redundancy-returns") != 0;
+    if (unmet(own.needs) || (needs_minority && members_.size() < 3) ||
+        (step.find("delete") != nullptr && !can_delete()) ||
         (step.find("partition") != nullptr && lasting_nodes(schedule_.cluster).size() == 1) ||
         (ended != nullptr && dropped_.contains(ended->text))) {
       if (const Tree* const label = step.find("label")) dropped_.insert(label->text);
@@ -278,7 +316,7 @@ class Fitter {
       name_nodes(entry.value);
       if (same_name(entry.key, "workload") || find_named(kOperationKeys, entry.key) != nullptr)
         fit_load(entry, step.find("client") != nullptr,
-                 std::ranges::count(own.needs, "writes-resume") != 0);
+                 needs_minority || std::ranges::count(own.needs, "writes-resume") != 0);
       if (entry.key == "after" || entry.key == "wait" || entry.key == "for") fit_wait(entry);
     }
     return true;
@@ -321,6 +359,11 @@ class Fitter {
       load.erase("via");
     if (!story_.via.empty() && !keeps_via && load.find("direct") == nullptr)
       load.set("via", scalar(story_.via));
+    const Tree* const mix = load.find("mix");
+    const bool only_changes = entry.key == "write" || entry.key == "delete" ||
+                              (mix != nullptr && mix->find("read") == nullptr);
+    if (only_changes && !nemesis_.primary.is_none() && load.find("via") == nullptr)
+      load.set("via", scalar(to_name(nemesis_.primary)));
     // A request may wait for its timeout, so they go out side by side.
     const Tree* const clients = load.find("clients");
     const std::int64_t most = schedule_.cluster.clients;
@@ -376,7 +419,8 @@ class Fitter {
 const Form<Story> kCheckupForm = {
     {"needs", "needs",
      "The classes of `nemesis.tolerates` that the incident needs, and any of `leader`, "
-     "`no-leader`, `leave`, `large-values`, `other-roles` and `writes-resume`",
+     "`no-leader`, `leave`, `large-values`, `other-roles`, `writes-resume` and "
+     "`redundancy-returns`",
      by<story_fit::read_needs>},
     {"nodes", "count", "The fewest nodes with which it runs (default: 1)", counted<&Story::nodes>},
     member<&Story::is_later>("later", "flag",
@@ -408,18 +452,18 @@ Story fit_story(Tree& file, const Vocabulary& vocabulary, Problems& problems) {
   const Nemesis nemesis = read_schedule(rest).value_or(Nemesis{.from = {}});
   if (!again.empty() || !problems.empty()) return story;
   in.schedule = std::move(rest.schedule);
-  story_fit::Fitter fitter(in, nemesis, story);
+  story_fit::Fitter fitter(in, nemesis, timeline, story);
   story.omission = fitter.omission();
   if (!story.omission) file.set("timeline", fitter.fitted(timeline));
   return story;
 }
 
-void complete_story(Schedule& schedule) {
+void complete_story(Schedule& schedule, const Story& story, NodeId primary) {
   const auto is_checked = [&schedule](const char* name) {
-    return std::ranges::count(schedule.check, name) != 0;
+    return story_fit::is_checked(schedule, name);
   };
   for (const char* const name : {"no-stale-read-after-repair", "resources-are-bounded",
-                                 "returns-to-normal", "writes-resume"}) {
+                                 "returns-to-normal", "writes-resume", "redundancy-returns"}) {
     if (is_checked(name) && std::ranges::count(schedule.expect.vacuous, name) == 0)
       schedule.expect.vacuous.emplace_back(name);
   }
@@ -443,7 +487,8 @@ void complete_story(Schedule& schedule) {
     if (const auto* const workload = std::get_if<action::Workload>(&step.action)) add(*workload);
   }
   if (keys.empty()) return;
-  if (vias.size() == 1) read.via = *vias.begin();
+  // The replicas of a primary take no writes, but they answer reads.
+  if (vias.size() == 1 && (primary.is_none() || !story.via.empty())) read.via = *vias.begin();
   const bool reads_replicas = story_fit::can_read_replicas(schedule);
   schedule.timeline.push_back({"checkup-recovery",
                                trigger::After{reads_replicas ? 2s : 20s},

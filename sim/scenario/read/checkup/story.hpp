@@ -34,6 +34,6 @@ extern const Form<Story> kCheckupForm;
 
 // Adds what every story needs once its steps have been read: the last reads for the checks of a
 // history, and leave for the checks that this one story may give nothing to check.
-void complete_story(Schedule& schedule);
+void complete_story(Schedule& schedule, const Story& story, NodeId primary);
 
 }  // namespace rejoin::sim

@@ -89,6 +89,7 @@ struct Nemesis {
   Share reads{};
   bool deletes = true;
   std::uint64_t value_bytes = 0;
+  NodeId primary{};
 };
 
 inline Choices choices_of(Nemesis::Mode /*any*/) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/diagnosis_kinds.hpp"
+#include "model/roles.hpp"
 #include "model/system.hpp"
 #include "sim/scenario/merge/incidents.hpp"
 #include "sim/scenario/read/form_rows.hpp"
@@ -23,11 +24,13 @@ void check_rounds(ReadContext& in, const Tree& section, Nemesis& nemesis) {
     if (const Tree* const value = section.find(key))
       in.problems.add(value->mark, "`nemesis." + key + "` " + why, hint);
   };
+  const Tree* const incidents = in.file.find("incidents");
+  const bool has_checkup =
+      in.file.find("checkup") != nullptr ||
+      (incidents != nullptr && std::ranges::any_of(incidents->entries, is_of_checkup));
+  if (!has_checkup && section.find("rounds") == nullptr)
+    reject("primary", "is for `rounds` or a checkup", "add `incidents: standard`, or remove it");
   if (section.find("rounds") == nullptr) {
-    const Tree* const incidents = in.file.find("incidents");
-    const bool has_checkup =
-        in.file.find("checkup") != nullptr ||
-        (incidents != nullptr && std::ranges::any_of(incidents->entries, is_of_checkup));
     for (const std::string key : {"keys", "reads", "deletes", "value-size"}) {
       if (!has_checkup || key == "keys" || key == "reads")
         reject(key, "describes the load of `rounds`", "add `rounds: 5`, or remove it");
@@ -126,6 +129,21 @@ const Form<Nemesis> kNemesisForm = {
        out.value_bytes =
            read_as<Size>(in, entry.value, "value-size", ParamType::size).value_or(Size{}).bytes;
        if (out.value_bytes > (16U << 20U)) wrong(in, entry.value, entry.key, "at most 16MiB");
+     }},
+    {"primary", "string",
+     "With `rounds` or a checkup: the only node that ever accepts writes. Steps that only write "
+     "go to it",
+     [](ReadContext& in, const Entry& entry, Nemesis& out) {
+       const ClusterOptions& cluster = in.schedule.cluster;
+       for (const NodeId node : lasting_nodes(cluster)) {
+         const Role* const role = role_of(cluster, node);
+         if (to_name(node) == entry.value.text && is_initial_member(cluster, node) &&
+             (role == nullptr || (role->holds_data && role->serves)))
+           out.primary = node;
+       }
+       if (out.primary.is_none())
+         wrong(in, entry.value, entry.key,
+               "a node that holds data, takes requests and starts with the run, such as node-1");
      }},
 };
 

@@ -1,3 +1,4 @@
+#include "tests/sim/invariants/checkers/liveness/support.hpp"
 #include "tests/sim/invariants/story.hpp"
 
 namespace writes_resume_test {
@@ -48,6 +49,50 @@ TEST_CASE("writes-resume decides nothing too early, or without having tried ever
   }
   CHECK(story.end().violations().empty());
   CHECK(story.judged(kName) == 0);
+}
+
+TEST_CASE("writes-resume still rejects a stuck cluster after a later fault") {
+  Story story({kName});
+  refuse_writes(story.cluster().at(2min), 3);
+  CHECK(story.crash(3).start(3).end().violations().size() == 1);
+}
+
+TEST_CASE("redundancy-returns rejects only a rested cluster whose majority refuses writes") {
+  audits_test::FakeMachines machines;
+  Story story({"redundancy-returns"});
+  machines.attach(story).cluster();
+  Duration rest = 70s;
+  Duration outage = 70s;
+  std::uint32_t tried = 2;
+  bool has_leader = false;
+  bool is_violated = false;
+  SUBCASE("every node of the majority refuses") {
+    is_violated = true;
+  }
+  SUBCASE("one of them leads") {
+    has_leader = true;
+  }
+  SUBCASE("the cluster had no time to catch up") {
+    rest = 50s;
+  }
+  SUBCASE("it had no time to fail over") {
+    outage = 50s;
+  }
+  SUBCASE("one node is untried") {
+    tried = 1;
+  }
+  SUBCASE("there is no majority") {
+    machines.healthy.excuse = &excuse::kNoMajority;
+  }
+  SUBCASE("the cut is one-way") {
+    machines.healthy.hears_outsider = true;
+  }
+  story.at(rest).write(request(2, 1), "k").crash(3).at(rest + outage);
+  refuse_writes(story, tried);
+  if (has_leader) story.write(request(2, 2), "k");
+  story.start(3).end(machines.aftermath());
+  CHECK(story.violations().size() == (is_violated ? 1 : 0));
+  CHECK(story.judged("redundancy-returns") == (is_violated || has_leader ? 1 : 0));
 }
 
 }  // namespace writes_resume_test
