@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/records/node_list.hpp"
+#include "model/roles.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/kernel/network/network.hpp"
 #include "sim/system/running_system.hpp"
@@ -77,11 +78,16 @@ bool MachineView::are_connected(Address a, Address b) const {
   return a == b || (!kernel_.network().is_cut(a, b) && !kernel_.network().is_cut(b, a));
 }
 
+// Faults leave such a node alone, so it would seem to bridge every partition.
+bool MachineView::is_one_shot(NodeId node) const {
+  return system_on(schedule_.cluster, node).deployment.is_one_shot;
+}
+
 tl::expected<std::vector<NodeId>, const Excuse*> MachineView::unimpaired_nodes(Gray gray) const {
   std::vector<NodeId> out;
   for (const auto& [id, node] : world_.nodes()) {
     if (world_.ledger().had_twin_since(id, {})) return tl::unexpected(&excuse::kTwin);
-    if (node.up) out.push_back(id);
+    if (node.up && !is_one_shot(id)) out.push_back(id);
   }
   for (const auto& [kind, nodes] : disturbances_.obstacles()) {
     using ObstacleKind = Disturbances::Obstacle::Kind;
@@ -131,7 +137,8 @@ tl::expected<HealthyCore, const Excuse*> MachineView::find_core(Gray gray) const
       });
     }
     for (const auto& [id, node] : world_.nodes())
-      out.has_outsider |= (node.starts != 0 || node.member) && !contains(out.nodes, id);
+      out.has_outsider |=
+          (node.starts != 0 || node.member) && !contains(out.nodes, id) && !is_one_shot(id);
     return out;
   }
   return tl::unexpected(&excuse::kNoMajority);

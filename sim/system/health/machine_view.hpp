@@ -63,6 +63,7 @@ class MachineView : public Machines, public RunObserver {
   [[nodiscard]] tl::expected<std::vector<NodeId>, const Excuse*> unimpaired_nodes(Gray gray) const;
   [[nodiscard]] tl::expected<HealthyCore, const Excuse*> find_core(Gray gray) const;
   [[nodiscard]] HealthyCore dated(HealthyCore core) const;
+  [[nodiscard]] bool is_one_shot(NodeId node) const;
   [[nodiscard]] bool are_connected(Address a, Address b) const;
 
   const RunView& run_;

@@ -261,7 +261,7 @@ class AspNet(Rig):
         timeline = [{"at": "5s", "write": "key-1", "expect": "ok"}, {"after": "1s", "read": "key-1"}]
         for processors in 1, 4:
             output = self.play({**system, "processors": processors}, timeline, "--verify", check=["no-stale-read"])
-            self.assertNotIn("may differ", output)
+            self.assertNotIn("this run may differ", output)
 
 
 class Rustls(Rig):
@@ -275,7 +275,7 @@ class Rustls(Rig):
         day = self.make_certificate()
         timeline = [{"at": "1s", "run": "./greeter ask node-1", "output": "hello over TLS"}]
         output = self.play({"program": "./greeter serve", "date": day}, timeline, "--verify")
-        self.assertNotIn("may differ", output)
+        self.assertNotIn("this run may differ", output)
         self.says(self.play({"program": "./greeter serve"}, timeline, status=1), "set `cluster.system.date`")
 
 

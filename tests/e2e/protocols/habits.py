@@ -134,6 +134,13 @@ class Failover(HabitCase):
                 output = self.incident(status, name, *only, "--set=client.try-timeout=2s", "--set=client.timeout=2s")
                 self.assertEqual("violated redundancy-returns" in output, habit == "behind", output)
 
+    def test_a_node_that_only_sets_the_cluster_up_does_not_bridge_a_cut(self):
+        nodes = [f"--node={STORE} behind {peers}" for peers in ("node-2 node-3", "node-1 node-3", "node-1 node-2")]
+        self.rejoin(0, "init", *nodes, f"--node={STORE} form node-1", *PLAIN)
+        output = self.incident(1, "cut-in-turn", "--set=check=[redundancy-returns]", "--set=expect.vacuous=[]",
+                               "--set=client.try-timeout=2s", "--set=client.timeout=2s")
+        self.assertIn("violated redundancy-returns", output)
+
     def test_a_fixed_primary_gets_the_faults_that_need_its_writes_and_need_not_fail_over(self):
         output = self.init(0, f"{STORE} primary node-2", *self.TRIO, *PLAIN)
         self.assertIn("Without node-2, some key could not be written", output)

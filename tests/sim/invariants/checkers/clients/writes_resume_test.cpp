@@ -87,7 +87,8 @@ TEST_CASE("redundancy-returns rejects only a rested cluster whose majority refus
   SUBCASE("the cut is one-way") {
     machines.healthy.hears_outsider = true;
   }
-  story.at(rest).write(request(2, 1), "k").crash(3).at(rest + outage);
+  story.at(rest).write(request(2, 1), "k");
+  story.tell(3, fact::FaultInjected{}).crash(3).at(rest + outage);
   refuse_writes(story, tried);
   if (has_leader) story.write(request(2, 2), "k");
   story.start(3).end(machines.aftermath());
