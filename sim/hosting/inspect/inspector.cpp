@@ -194,6 +194,10 @@ void Inspector::read_unread_copies(const std::function<void()>& done) {
     return prober_.world().history_of(each.first) == nullptr;
   });
   for (auto& [key, reads] : unread_copies_->by_key) {
+    // The first run found enough copies without these nodes, so they cannot excuse a missing one.
+    std::erase_if(reads, [](const CopyRead& each) {
+      return each.is_cut_off && !is_answered_read(each.read);
+    });
     for (CopyRead& each : reads) each.is_alone = false;
   }
   own_copies_.read_cut_off(*unread_copies_, [this, done] {

@@ -83,6 +83,7 @@ def sample():
         yield check_init, design, "", "--seeds=1..1"
     for design in DESIGNS:
         yield check_file, design, "no-repair-but-by-reads", ("owners", "replication")
+    yield check_file, Design(True, "forward"), "no-repair-but-by-reads", ("replication",)
     for defect in "no-repair", "refuses-overwrites", "no-cluster":
         yield check_init, Design(False, "forward"), defect
 
