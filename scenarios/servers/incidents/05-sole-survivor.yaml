@@ -24,10 +24,10 @@ timeline:
     steps:
       - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }
   # The others now need the node that missed writes.
-  - { label: again, crash: { target: middle-minority, of: process }, needs: redundancy-returns }
+  - { label: again, after: 1s, crash: { target: middle-minority, of: process }, needs: redundancy-returns }
   - { label: failed-over, after: forgotten, wait: true, needs: redundancy-returns }
   - label: still
     for-each: all-servers
     steps:
       - { write: { keys: still-each-turn-1..still-each-turn-2, via: each-node, clients: 1 }, needs: redundancy-returns }
-  - { label: back, end: again }
+  - { label: back, after: 1s, end: again }

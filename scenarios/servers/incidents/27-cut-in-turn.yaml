@@ -21,22 +21,22 @@ timeline:
       - { write: { keys: resumed-each-turn-1..resumed-each-turn-2, via: each-node, clients: 1 }, needs: writes-resume }
   # The others now need a node that has missed writes. A new leader may repair what the old one had
   # given up on, so this happens twice.
-  - { label: again, partition: [[middle-minority], [others]], may-miss: true, needs: redundancy-returns }
+  - { label: again, after: 1s, partition: [[middle-minority], [others]], may-miss: true, needs: redundancy-returns }
   - { label: failed-over, after: forgotten, wait: true, needs: redundancy-returns }
   - label: still
     for-each: all-servers
     steps:
       - { write: { keys: still-each-turn-1..still-each-turn-2, via: each-node, clients: 1 }, needs: redundancy-returns }
-  - { label: back, end: again }
+  - { label: back, after: 1s, end: again }
   - { label: rested, after: forgotten, wait: true, needs: redundancy-returns }
   - label: whole
     for-each: all-servers
     steps:
       - { write: { keys: whole-each-turn-1..whole-each-turn-2, via: each-node, clients: 1 }, needs: redundancy-returns }
-  - { label: last, partition: [[last-minority], [others]], may-miss: true, needs: redundancy-returns }
+  - { label: last, after: 1s, partition: [[last-minority], [others]], may-miss: true, needs: redundancy-returns }
   - { label: failed-over-again, after: forgotten, wait: true, needs: redundancy-returns }
   - label: final
     for-each: all-servers
     steps:
       - { write: { keys: final-each-turn-1..final-each-turn-2, via: each-node, clients: 1 }, needs: redundancy-returns }
-  - { label: healed, end: last }
+  - { label: healed, after: 1s, end: last }
