@@ -21,7 +21,7 @@ namespace {
 constexpr Duration kRecovery = 1min;
 
 // Follows the writes that begin at least kRecovery after the latest fault or process start. Each
-// such period is judged when it ends, so that a later fault hides nothing.
+// such period is checked when it ends, so that a later fault hides nothing.
 class LateWrites : public Invariant {
  public:
   LateWrites()
@@ -34,12 +34,12 @@ class LateWrites : public Invariant {
     if (const auto* const abandoned = std::get_if<fact::OperationAbandoned>(&event.fact))
       return note(abandoned->operation, event, world);
     if (event.at == period_.start) return;  // One step can cause several facts.
-    judge(world);
+    check_period(world);
     period_ = {.start = event.at, .follows_rest = period_.has_success && period_.is_whole};
   }
 
   void at_end(const World& world, MonotonicTime /*at*/, std::uint64_t /*event*/) final {
-    judge(world);
+    check_period(world);
   }
 
  protected:
@@ -92,7 +92,7 @@ class LateWrites : public Invariant {
     period_.last_time = {event.at, event.event};
   }
 
-  void judge(const World& world) {
+  void check_period(const World& world) {
     constexpr unsigned kTriesMin = 2;  // The first write may only wake a node up.
     std::vector<NodeId> servers = period_.obliged;
     std::erase_if(servers, [this](NodeId node) {
