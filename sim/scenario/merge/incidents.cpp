@@ -121,7 +121,8 @@ bool is_of_checkup(const Entry& incident) {
   return incident.value.find("checkup") != nullptr;
 }
 
-void write_out_standard_incidents(Tree& file, const Vocabulary& vocabulary, Problems& problems) {
+void write_out_standard_incidents(Tree& file, const Vocabulary& vocabulary, Problems& problems,
+                                  const Tree* inherited) {
   Tree* const incidents = file.find("incidents");
   if (incidents == nullptr) return;
   const Tree* const flag = incidents->find("standard");
@@ -130,9 +131,32 @@ void write_out_standard_incidents(Tree& file, const Vocabulary& vocabulary, Prob
   own.erase("standard");
   const Mark mark = incidents->mark;
   const Tree merged = merge(make_map("incidents", mark, make_map(standard_incidents(), mark)),
-                            make_map("incidents", mark, std::move(own)), vocabulary, problems);
+                            make_map("incidents", mark, own), vocabulary, problems);
   *incidents = *merged.find("incidents");
+  for (const Entry& each : own.entries) {
+    if (each.value.text == "false" && inherited != nullptr && inherited->find(each.key) != nullptr)
+      incidents->set(each.key, each.value);
+  }
 }
+
+namespace {
+
+// `standard: true` must not bring back an incident that the same override removes.
+void override_incidents(Tree& file, const Override& change, const Vocabulary& vocabulary,
+                        Problems& problems) {
+  std::vector<Entry> removed;
+  if (const Tree* const before = file.find("incidents")) removed = before->entries;
+  apply_override(file, change, vocabulary, problems);
+  Tree* const after = file.find("incidents");
+  if (after == nullptr) return;
+  std::erase_if(removed, [after](const Entry& each) {
+    return !after->is_map() || after->find(each.key) != nullptr;
+  });
+  write_out_standard_incidents(file, vocabulary, problems);
+  for (const Entry& each : removed) after->erase(each.key);
+}
+
+}  // namespace
 
 std::vector<Override> apply_incident(Tree& file, const std::vector<Override>& overrides,
                                      const Vocabulary& vocabulary, std::string& chosen_name,
@@ -141,8 +165,7 @@ std::vector<Override> apply_incident(Tree& file, const std::vector<Override>& ov
   for (const Override& each : overrides) {
     const std::string section = each.path.substr(0, each.path.find('.'));
     if (same_name(section, "incidents") || same_name(section, kIncidentPath)) {
-      apply_override(file, each, vocabulary, problems);
-      write_out_standard_incidents(file, vocabulary, problems);
+      override_incidents(file, each, vocabulary, problems);
     } else {
       others.push_back(each);
     }

@@ -12,8 +12,9 @@ namespace rejoin::sim {
 [[nodiscard]] bool is_of_checkup(const Entry& incident);
 
 // Replaces `incidents: standard`, or `standard: true` among other incidents, with the built-in
-// ones.
-void write_out_standard_incidents(Tree& file, const Vocabulary& vocabulary, Problems& problems);
+// ones. If the file removes one that is also `inherited`, the removal stays for the later merge.
+void write_out_standard_incidents(Tree& file, const Vocabulary& vocabulary, Problems& problems,
+                                  const Tree* inherited = nullptr);
 
 // Checks the form of `incidents`, and merges the one that `incident` names into the file. Both
 // fields may come from overrides. Returns the other overrides, which apply on top of the incident.

@@ -80,14 +80,13 @@ LoadedFile load_file(const std::string& file, const std::string& text, const Voc
   std::vector<Tree> trees;
   load_chain::add_file(file, text, options, trees, out, problems);
   if (!problems.empty()) return out;
-  for (Tree& each : trees) {
-    settle_labels(each, trees.size() == 1, problems);
-    write_out_standard_incidents(each, vocabulary, problems);
-  }
+  for (Tree& each : trees) settle_labels(each, trees.size() == 1, problems);
   Tree& merged = out.tree.emplace(std::move(trees.back()));
+  write_out_standard_incidents(merged, vocabulary, problems);
   for (std::size_t i = trees.size() - 1; i > 0; --i) {
     // These identify a file, so they are not inherited.
     for (const char* own : {"name", "about", "found"}) merged.erase(own);
+    write_out_standard_incidents(trees[i - 1], vocabulary, problems, merged.find("incidents"));
     merged = merge(std::move(merged), trees[i - 1], vocabulary, problems);
   }
   drop_comments_among_names(merged, vocabulary, out.notes);

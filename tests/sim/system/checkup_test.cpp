@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <fstream>
 #include <set>
 #include <string>
 #include <vector>
@@ -192,6 +193,18 @@ TEST_CASE("a file can drop a standard incident, change one, and add its own") {
   CHECK(yaml_of("missed-deletes").find("after: 9s") != std::string::npos);
   CHECK(yaml_of("mine").find("[node-1, node-2]") != std::string::npos);
   CHECK(scenario->checkup().back().story == "my outage");
+}
+
+TEST_CASE("a standard incident can be removed although it is also inherited") {
+  const std::string all = "incidents: standard\nnemesis: { tolerates: [kills] }\n";
+  const std::string fewer = "{ standard: true, missed-writes: false }";
+  Names expected = allowed(read(all).value());
+  REQUIRE(expected.erase("missed-writes") == 1);
+  CHECK(allowed(read(all, {{"incidents", fewer}}).value()) == expected);
+  const std::string base = REJOIN_BINARY_DIR "/checkup_test_base.yaml";
+  std::ofstream(base) << kStore << all;
+  const std::string child = "format: 1\nextends: '" + base + "'\nincidents: " + fewer + '\n';
+  CHECK(allowed(read_scenario("t.yaml", child, linked_vocabulary()).value()) == expected);
 }
 
 TEST_CASE("the incidents use the one node through which the file's own timeline goes") {
