@@ -464,7 +464,7 @@ Diagnostics read_checkup(Scenario::Impl& impl, const ParsedFile& parsed,
     if (story.is_later) continue;
     const Tree* const about = each.value.find("about");
     impl.checkup.push_back({each.key, about != nullptr ? about->text : each.key, story.omission,
-                            Variation::of_seed(impl.seed)});
+                            Variation::of_seed(impl.seed), story.is_about_repair});
     impl.checkup.back().variation.incident = each.key;
   }
   return {};

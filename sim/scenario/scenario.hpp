@@ -33,6 +33,7 @@ struct CheckupIncident {
   std::string story;                 // a clause, such as "a node returns after missing writes"
   std::optional<Omission> omission;  // It is not run, because the file does not allow it.
   Variation variation;               // for Scenario::vary
+  bool is_about_repair = false;      // It proves nothing unless a check shows that nodes catch up.
 };
 
 // A scenario that has been read and merged, but whose picks are open.

@@ -1,7 +1,7 @@
 # The node that was repaired becomes a source of repair, and has to hold its share alone.
 format: 1
 about: a node catches up, then the others fail
-checkup: { needs: [kills], nodes: 2 }
+checkup: { needs: [kills], nodes: 2, repair: true }
 timeline:
   - { label: T0, write: key-1..key-6 }
   - { label: formed, wait: converged }

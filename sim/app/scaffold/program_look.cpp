@@ -173,6 +173,15 @@ void look_at_failover(const TrialRuns& trials, NodeId sole_writer, bool compares
       "not checked. Add it if they should have.");
 }
 
+// If no majority ever needs a replica, only its copy can show that it has caught up. A store with
+// majorities may leave a copy behind by design.
+void look_at_standby_copies(const TrialRuns& trials, ProgramLook& look) {
+  look.has_standbys = !look.survives_minorities && trials.file().find("check") == nullptr;
+  if (!look.has_standbys || !look.keys.contains("direct-read")) return;
+  // The nodes may be shards, or one may be an arbiter.
+  look.uncomparable = try_comparing(trials, look.keys).difference;
+}
+
 void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
   const auto attempt = [&](const char* key) {
     if (std::string how = try_given(trials, key, look.keys); !how.empty())
@@ -209,8 +218,10 @@ void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {
     look.uncomparable = try_comparing(trials, look.keys).obstacle;
   attempt("leave");
   if (is_cluster && trials.given("restart").empty()) allow_for_join_order(trials, look);
-  if (is_cluster && is_store_replicated(trials.cluster()))
+  if (is_cluster && is_store_replicated(trials.cluster())) {
     look_at_failover(trials, cluster.sole_writer, compares && look.uncomparable.empty(), look);
+    if (!compares) look_at_standby_copies(trials, look);
+  }
   // This comes last, because it turns on a check that could fail the other trials.
   attempt("repaired");
 }

@@ -36,6 +36,7 @@ struct ProgramLook {
   bool has_measured_copies = false;  // and has set `cluster.replication`
   NodeId primary{};                  // if no other node accepts writes, even without it
   bool survives_minorities = false;  // This is tried only if the copies are not compared.
+  bool has_standbys = false;         // Only their copies can show that the replicas catch up.
   std::string value_size{};          // the longest that it accepted; empty: only short values
 
   // Whether the healthy system is a cluster that serves all requests of the test.

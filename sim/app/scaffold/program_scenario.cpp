@@ -102,6 +102,10 @@ class Author {
  private:
   [[nodiscard]] bool has(const std::string& key) const { return look_.keys.contains(key); }
   [[nodiscard]] std::uint32_t copies() const { return trials_.cluster().copies; }
+  [[nodiscard]] bool compares_copies() const {
+    return look_.nodes > 1 && look_.uncomparable.empty() &&
+           (is_eventual_ || copies() != 0 || (look_.has_standbys && has("direct-read")));
+  }
 
   void line(std::size_t depth, const std::string& key, const sim::Tree& value) {
     out_.text +=
@@ -200,11 +204,15 @@ class Author {
       need("read", read, "the test cannot run");
       need("write", write, "the test cannot run");
       need("remove", remove, "deletes are not tested");
-      if (look_.nodes > 1 && is_eventual_)
-        need("direct-read", read.starts_with("GET") ? "GET :@/local/{key}" : read,
+      const std::string direct_read = read.starts_with("GET") ? "GET :@/local/{key}" : read;
+      if (look_.nodes > 1 && is_eventual_) {
+        need("direct-read", direct_read,
              look_.uncomparable.empty()
                  ? "copies are compared only at the end of a run, with the nodes cut off"
                  : "copies cannot be compared");
+      } else if (look_.has_standbys) {
+        need("direct-read", direct_read, "nothing shows that a replica has caught up");
+      }
     }
     if (look_.nodes > 1 && is_eventual_)
       need("repaired", "ready", "stale reads after a restart are only measured");
@@ -348,8 +356,7 @@ class Author {
   [[nodiscard]] std::vector<std::string> checks() const {
     std::vector<std::string> out = {"linearizable", "last-reads-answered"};
     if (is_eventual_) out = {"acknowledged-writes-survive"};
-    if (look_.nodes > 1 && (is_eventual_ || copies() != 0) && look_.uncomparable.empty())
-      out.emplace_back("replicas-converge");
+    if (compares_copies()) out.emplace_back("replicas-converge");
     if (!trials_.cluster().system.sharding.repaired.empty())
       out.emplace_back("no-stale-read-after-repair");
     if (look_.survives_minorities) out.emplace_back("redundancy-returns");

@@ -62,12 +62,44 @@ def with_majority(method, path, sender, body):
     return 200, b""
 
 
+def with_standbys(method, path, body):
+    """node-1 serves all clients. A standby fetches its data periodically, or with `stale-standby` only gets new writes."""
+    if path == "/all":
+        return 200, json.dumps({key: value.decode() for key, value in data.items()}).encode()
+    is_primary = socket.gethostname() == "node-1"
+    if method == "GET" and (is_primary or path.startswith("/local/")):
+        key = path.removeprefix("/local")
+        return (200, data[key]) if key in data else (404, b"")
+    if not is_primary and method != "COPY":
+        return ask("node-1", method, path, body)
+    if method not in ("PUT", "COPY"):
+        return 405, b""
+    data[path] = body
+    with open("/data/log", "a") as log:
+        log.write(f"{path} {body.decode()}\n")
+    for peer in arguments if is_primary and habit == "stale-standby" else []:
+        with contextlib.suppress(OSError):
+            ask(peer, "COPY", path, body)
+    return 200, b""
+
+
+def follow_primary():
+    while True:
+        with contextlib.suppress(OSError, ValueError, IndexError):
+            data.update({key: value.encode() for key, value in json.loads(ask("node-1", "GET", "/all")[1]).items()})
+        time.sleep(5)
+
+
 def answer(method, path, headers, body):
     if habit in ("majority", "behind"):
         return with_majority(method, path, headers.get("copy"), body)
+    if habit in ("standby", "stale-standby"):
+        return with_standbys(method, path, body)
     if habit == "primary" and socket.gethostname() != arguments[0]:
         return ask(arguments[0], method, path) if method == "GET" else (403, b"")
-    if habit == "sharded" and "copy" not in headers:
+    if habit == "sharded" and path.startswith("/local/"):
+        path = path.removeprefix("/local")
+    elif habit == "sharded" and "copy" not in headers:
         return ask(f"node-{sum(path.encode()) % 3 + 1}", method, path, body)
     if habit == "gateway":
         return ask(arguments[0], method, path, body)
@@ -172,14 +204,16 @@ if habit == "form":
     sys.exit(any(ask(node, "GET", "/form") is None for node in arguments))
 if habit == "joins" and os.environ.get("SEED"):
     ask(os.environ["SEED"], "GET", "/")
-if habit == "strict" and os.path.exists("/data/log"):
+if habit in ("strict", "standby", "stale-standby") and os.path.exists("/data/log"):
     with open("/data/log", "rb") as saved:
         data = {path.decode(): value for path, value in map(bytes.split, saved)}
+if habit == "standby" and socket.gethostname() != "node-1":
+    threading.Thread(target=follow_primary).start()
 is_redis = habit in ("shards", "terse", "follows")
 listener = socket.create_server(("", int(arguments[0]) if habit == "follows" else 6379 if is_redis else 8080))
 print("listening", end="", flush=True)
 while True:
-    if habit in ("majority", "behind", "sharded"):
+    if habit in ("majority", "behind", "sharded", "stale-standby"):
         threading.Thread(target=serve, args=[listener.accept()[0]]).start()
     else:
         serve(listener.accept()[0])

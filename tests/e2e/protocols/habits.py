@@ -19,13 +19,13 @@ class HabitCase(InitCase):
         shutil.copy(Path(__file__).with_name("habit_store.py"), self.folder)
 
     def checkup(self, status, incident, cluster, *flags):
-        """Returns the result of a checkup that has one standard incident, and a healthy one."""
+        """Returns the result of a checkup that has one standard incident, and a healthy one. No cluster means that of `init`."""
         names = [each.stem.partition("-")[2] for each in (ROOT / "scenarios/servers/incidents").glob("*.yaml")]
         others = "".join(f", {name}: false" for name in names if name != incident)
         healthy = "healthy: { checkup: true, timeline: [{ write: key-1 }] }"
+        base = f"builtin:servers/linearizable.yaml\ncluster: {cluster}\nnemesis: {{ tolerates: [kills] }}"
         (self.folder / "one.yaml").write_text(
-            f"format: 1\nextends: builtin:servers/linearizable.yaml\ncluster: {cluster}\n"
-            f"nemesis: {{ tolerates: [kills] }}\nincidents: {{ standard: true{others}, {healthy} }}\n")
+            f"format: 1\nextends: {base if cluster else 'scenario.yaml'}\nincidents: {{ standard: true{others}, {healthy} }}\n")
         words = ["fuzz", "one.yaml", "--runs=0", "--no-shrink", "--reseeds=0", "--out=json=out.json"]
         self.rejoin(status, *words, *flags)
         report = json.loads((self.folder / "out.json").read_text())
@@ -156,6 +156,29 @@ class Failover(HabitCase):
             drawn = " ".join((self.folder / "drawn.yaml").read_text().split())
             self.assertEqual(set(re.findall(r"via: (node-\d)", drawn)), {"node-2"})
             self.assertNotIn("via:", drawn.partition("checkup-reads")[2])
+
+    def test_the_standby_of_a_store_without_failover_has_to_show_its_copy(self):
+        output = self.init(0, f"{STORE} stale-standby {{others}}", *self.TRIO, *PLAIN)
+        self.assertIn("nothing shows that a replica has caught up", output)
+        result = self.checkup(0, "sole-survivor", None)
+        self.assertEqual((result["outcome"], result["brief"]), ("vacuous", "nothing shows that the nodes caught up"))
+        for habit, status, outcome in ("standby", 0, "pass"), ("stale-standby", 1, "fail"):
+            self.init(0, f"{STORE} {habit} {{others}}", *self.TRIO, *PLAIN, *system("direct-read=GET :8080/local/{key}"))
+            self.assertRegex(self.scenario(), r"check: .*replicas-converge")
+            self.assertEqual(self.checkup(status, "sole-survivor", None)["outcome"], outcome)
+
+    def test_the_copies_of_shards_are_not_taken_for_standbys(self):
+        output = self.init(0, f"{STORE} sharded", *self.TRIO, *PLAIN, *system("direct-read=GET :8080/local/{key}"))
+        self.assertIn("The copies cannot be compared", output)
+        self.assertNotRegex(self.scenario(), r"check: .*replicas-converge")
+
+    def test_an_incident_is_vacuous_if_its_loss_of_a_minority_was_not_checked(self):
+        self.init(0, f"{STORE} majority {{others}}", *self.TRIO, *PLAIN)
+        only = "--set=check=[writes-resume, redundancy-returns]", "--set=expect.vacuous=[]"
+        patient = "--set=client.try-timeout=2s", "--set=client.timeout=2s"
+        self.assertEqual(self.checkup(0, "sole-survivor", None, *only, *patient)["outcome"], "pass")
+        early = "--set=incidents.sole-survivor.timeline.failed-over.after=5s"
+        self.assertEqual(self.checkup(0, "sole-survivor", None, *only, *patient, early)["outcome"], "vacuous")
 
     def test_shards_without_replicas_need_not_survive_a_minority(self):
         self.assertIn("`redundancy-returns` is not checked", self.init(0, f"{STORE} sharded", *self.TRIO, *PLAIN))

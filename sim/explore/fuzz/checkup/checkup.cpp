@@ -20,10 +20,25 @@ Outcome outcome_of(const Trial& trial) {
   return trial.verdict == Verdict::vacuous ? Outcome::vacuous : Outcome::pass;
 }
 
+// Clients may never notice a replica that stays behind.
+bool has_checked_repair(const Trial& trial) {
+  return std::ranges::any_of(trial.judged, [](const auto& each) {
+    return each.second != 0 &&
+           (each.first == "replicas-converge" || each.first == "redundancy-returns");
+  });
+}
+
 // A worker that has died cannot say what it was running.
 Trial trial_of_incident(const CheckupIncident& incident, const Workers::Answer& answer) {
   Trial out = trial_of(incident.variation.weather, answer);
   out.variation = encode(incident.variation);
+  if (out.verdict == Verdict::pass && incident.is_about_repair && !has_checked_repair(out)) {
+    out.verdict = Verdict::vacuous;
+    out.says =
+        "nothing shows that the nodes caught up; there was no check of replicas-converge or "
+        "redundancy-returns";
+    out.reason.clear();
+  }
   return out;
 }
 

@@ -311,6 +311,7 @@ class Fitter {
       if (const Tree* const label = step.find("label")) dropped_.insert(label->text);
       return false;
     }
+    if (needs_minority) story_.is_about_repair = true;
     step.erase("needs");
     for (Entry& entry : step.entries) {
       name_nodes(entry.value);
@@ -425,6 +426,8 @@ const Form<Story> kCheckupForm = {
     {"nodes", "count", "The fewest nodes with which it runs (default: 1)", counted<&Story::nodes>},
     member<&Story::is_later>("later", "flag",
                              "It is too costly for the checkup, so only the seeds have it"),
+    member<&Story::is_about_repair>(
+        "repair", "flag", "It is vacuous without `replicas-converge` or `redundancy-returns`"),
     {"via", "string",
      "All requests go through this node (default: the one that the file's own timeline always "
      "uses, if any)",

@@ -21,6 +21,7 @@ struct Story {
   std::vector<std::string> needs{};
   std::uint32_t nodes = 1;
   bool is_later = false;
+  bool is_about_repair = false;  // A step that needs redundancy-returns implies it.
   std::string via{};
 
   std::optional<Omission> omission{};
