@@ -56,7 +56,8 @@ DnsAnswer answer_dns(std::string_view query, const Lan& lan) {
   const bool is_known = !addresses.empty() || !pointer.empty();
 
   header.qr = header.aa = header.ra = 1;
-  header.rcode = is_known ? ns_r_noerror : ns_r_nxdomain;
+  header.rcode = ns_r_noerror;
+  if (!is_known) header.rcode = ns_r_nxdomain;
   header.ancount = ::htons(static_cast<std::uint16_t>(records.size()));
   header.nscount = header.arcount = 0;
   std::string out = raw_bytes(header);
