@@ -221,8 +221,6 @@ ComparisonFindings try_comparing(const TrialRuns& trials, const SystemKeys& keys
                             : "") +
                 "check: [replicas-converge]\n");
   ComparisonFindings out;
-  if (run.record.verdict != Verdict::pass)
-    out.difference = "a run without faults did not show the same data on all nodes";
   if (const Diagnosis* const sharded = run.diagnosis("may-be-sharded"))
     out.copies = parse_number<std::uint32_t>(sharded->field("copies")).value_or(0);
   for (const char* const code : {"replica-not-read", "copies-hidden"}) {

@@ -44,7 +44,6 @@ struct RedisShards {
 struct ComparisonFindings {
   std::string obstacle{};    // why the nodes' own copies cannot be read, as a clause
   std::uint32_t copies = 0;  // of each key, if that is only on some nodes and --set does not say so
-  std::string difference{};  // why the check did not pass, as a clause
 };
 // Checks replicas-converge.
 [[nodiscard]] ComparisonFindings try_comparing(const TrialRuns& trials, const SystemKeys& keys);

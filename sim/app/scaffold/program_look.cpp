@@ -178,8 +178,12 @@ void look_at_failover(const TrialRuns& trials, NodeId sole_writer, bool compares
 void look_at_standby_copies(const TrialRuns& trials, ProgramLook& look) {
   look.has_standbys = !look.survives_minorities && trials.file().find("check") == nullptr;
   if (!look.has_standbys || !look.keys.contains("direct-read")) return;
-  // The nodes may be shards, or one may be an arbiter.
-  look.uncomparable = try_comparing(trials, look.keys).difference;
+  // Unless the nodes are shards, a difference between their copies is for the test to report.
+  const ComparisonFindings found = try_comparing(trials, look.keys);
+  look.uncomparable = found.obstacle;
+  if (found.copies != 0)
+    look.uncomparable = "each key is on only " + count_text(found.copies, "node") +
+                        ", and `cluster.replication` does not say so";
 }
 
 void look_at_cluster(TrialRuns& trials, bool is_eventual, ProgramLook& look) {

@@ -63,7 +63,10 @@ def with_majority(method, path, sender, body):
 
 
 def with_standbys(method, path, body):
-    """node-1 serves all clients. A standby fetches its data periodically, or with `stale-standby` only gets new writes."""
+    """node-1 serves all clients. A standby fetches its data periodically, or with `stale-standby` only gets new writes.
+
+    With `empty-standby`, node-3 does not even get those.
+    """
     if path == "/all":
         return 200, json.dumps({key: value.decode() for key, value in data.items()}).encode()
     is_primary = socket.gethostname() == "node-1"
@@ -77,7 +80,7 @@ def with_standbys(method, path, body):
     data[path] = body
     with open("/data/log", "a") as log:
         log.write(f"{path} {body.decode()}\n")
-    for peer in arguments if is_primary and habit == "stale-standby" else []:
+    for peer in {"stale-standby": arguments, "empty-standby": ["node-2"]}.get(habit, []) if is_primary else []:
         with contextlib.suppress(OSError):
             ask(peer, "COPY", path, body)
     return 200, b""
@@ -93,7 +96,7 @@ def follow_primary():
 def answer(method, path, headers, body):
     if habit in ("majority", "behind"):
         return with_majority(method, path, headers.get("copy"), body)
-    if habit in ("standby", "stale-standby"):
+    if habit.endswith("standby"):
         return with_standbys(method, path, body)
     if habit == "primary" and socket.gethostname() != arguments[0]:
         return ask(arguments[0], method, path) if method == "GET" else (403, b"")
@@ -204,7 +207,7 @@ if habit == "form":
     sys.exit(any(ask(node, "GET", "/form") is None for node in arguments))
 if habit == "joins" and os.environ.get("SEED"):
     ask(os.environ["SEED"], "GET", "/")
-if habit in ("strict", "standby", "stale-standby") and os.path.exists("/data/log"):
+if habit.endswith(("strict", "standby")) and os.path.exists("/data/log"):
     with open("/data/log", "rb") as saved:
         data = {path.decode(): value for path, value in map(bytes.split, saved)}
 if habit == "standby" and socket.gethostname() != "node-1":
@@ -213,7 +216,7 @@ is_redis = habit in ("shards", "terse", "follows")
 listener = socket.create_server(("", int(arguments[0]) if habit == "follows" else 6379 if is_redis else 8080))
 print("listening", end="", flush=True)
 while True:
-    if habit in ("majority", "behind", "sharded", "stale-standby"):
+    if habit in ("majority", "behind", "sharded", "stale-standby", "empty-standby"):
         threading.Thread(target=serve, args=[listener.accept()[0]]).start()
     else:
         serve(listener.accept()[0])

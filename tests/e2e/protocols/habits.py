@@ -162,14 +162,14 @@ class Failover(HabitCase):
         self.assertIn("nothing shows that a replica has caught up", output)
         result = self.checkup(0, "sole-survivor", None)
         self.assertEqual((result["outcome"], result["brief"]), ("vacuous", "nothing shows that the nodes caught up"))
-        for habit, status, outcome in ("standby", 0, "pass"), ("stale-standby", 1, "fail"):
+        for habit, status, outcome in ("standby", 0, "pass"), ("stale-standby", 1, "fail"), ("empty-standby", 1, "fail"):
             self.init(0, f"{STORE} {habit} {{others}}", *self.TRIO, *PLAIN, *system("direct-read=GET :8080/local/{key}"))
             self.assertRegex(self.scenario(), r"check: .*replicas-converge")
             self.assertEqual(self.checkup(status, "sole-survivor", None)["outcome"], outcome)
 
     def test_the_copies_of_shards_are_not_taken_for_standbys(self):
         output = self.init(0, f"{STORE} sharded", *self.TRIO, *PLAIN, *system("direct-read=GET :8080/local/{key}"))
-        self.assertIn("The copies cannot be compared", output)
+        self.assertIn("each key is on only 1 node", " ".join(output.split()))
         self.assertNotRegex(self.scenario(), r"check: .*replicas-converge")
 
     def test_an_incident_is_vacuous_if_its_loss_of_a_minority_was_not_checked(self):
