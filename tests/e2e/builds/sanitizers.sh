@@ -12,6 +12,9 @@ reports=$PWD/$REJOIN_BUILD_DIR/sanitizer-reports
 rm -rf "$reports"
 mkdir "$reports"
 export ASAN_OPTIONS="log_path='$reports/report':exitcode=99:handle_segv=0"
+# The runtime of g++ 12 can compute wrong bounds of dynamic thread-local storage, and then crashes while
+# it looks for leaks: https://github.com/google/sanitizers/issues/1322
+ASAN_OPTIONS+=:intercept_tls_get_addr=0
 export UBSAN_OPTIONS="log_path='$reports/report':exitcode=99:print_stacktrace=1"
 
 status=0
