@@ -15,13 +15,15 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # Faster still without garbage collection below 2 GB, and without tracking where objects die.
   list(APPEND REJOIN_COLD_FLAGS --param ggc-min-heapsize=2000000 -fstack-reuse=none -fno-lifetime-dse)
-  # These passes take time, and barely speed up code compiled at -Og.
+  # These passes take time, and barely speed up code compiled at -Og, unless sanitizers instrument it.
   set(REJOIN_SKIPPED_PASSES combine-stack-adjustments compare-elim cprop-registers forward-propagate
     ipa-reference reorder-blocks shrink-wrap split-wide-types thread-jumps tree-fre tree-loop-optimize
     tree-sink tree-slsr)
-  foreach(pass IN LISTS REJOIN_SKIPPED_PASSES)
-    list(APPEND REJOIN_COLD_FLAGS -fno-${pass})
-  endforeach()
+  if(NOT REJOIN_SANITIZE)
+    foreach(pass IN LISTS REJOIN_SKIPPED_PASSES)
+      list(APPEND REJOIN_COLD_FLAGS -fno-${pass})
+    endforeach()
+  endif()
   # Processors that execute out of order gain little from instruction scheduling.
   string(APPEND CMAKE_CXX_FLAGS_RELEASE " --param ggc-min-heapsize=2000000 -fno-schedule-insns2")
 endif()
