@@ -209,7 +209,10 @@ TEST_CASE("compare: what there is to note of a file is told once, not once a str
   CHECK(done.status == 0);
   const std::size_t first = done.err.find("note: ");
   REQUIRE(first != std::string::npos);
-  CHECK(done.err.find("note: ", first + 1) == std::string::npos);
+  // On a slow machine, another note says how long the comparison will take.
+  const std::string note = done.err.substr(first, done.err.find('\n', first) - first);
+  CHECK(has(note, "format"));
+  CHECK(done.err.find(note, first + 1) == std::string::npos);
 }
 
 TEST_CASE("compare: a strategy that a scenario refuses is bad input that says why") {
