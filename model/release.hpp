@@ -9,6 +9,6 @@ inline constexpr std::string_view kVersion = "0.1.0";
 
 // Equal schedules have equal digests within one simulation version. Raise it when a change alters
 // tests/oracles/digests/scenarios.txt. Files that record no version have version 1.
-inline constexpr int kSimulationVersion = 23;
+inline constexpr int kSimulationVersion = 24;
 
 }  // namespace rejoin

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/invariants/evidence.hpp"
 #include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim {
@@ -48,7 +49,7 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
         keys_[next_], asked,
         [self = shared_from_this(), silent](CopyReads reads) {
           reads.insert(reads.end(), silent.begin(), silent.end());
-          self->on_read(reads);
+          self->confirm_loss(reads, 0);
         },
         lists_all ? CopySource::Lists::of_all : CopySource::Lists::of_suspects);
   }
@@ -60,6 +61,51 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
     const Address client = kernel.address_of(ClientId(1));
     const Address host = kernel.address_of(node);
     return kernel.network().is_cut(client, host) || kernel.network().is_cut(host, client);
+  }
+
+  // A node may pass each read to any replica, so all reads of a key can miss the one that has its
+  // write. Before that counts as lost, the nodes are asked again until each has answered alone.
+  void confirm_loss(const CopyReads& reads, int repeats) {
+    constexpr int kRepeatsMax = 20;
+    // After that many true losses and no false one, the system is taken to answer consistently.
+    constexpr int kConfirmedMax = 3;
+    const Key& key = keys_[next_];
+    if (!is_last_pass_) return on_read(reads);
+    if (state_of_key(key, reads, source_.census(), source_.world()).fate.state !=
+        WriteFate::State::lost) {
+      has_refuted_loss_ = has_refuted_loss_ || repeats > 0;
+      return on_read(reads);
+    }
+    std::vector<NodeId> asked;
+    bool has_forwarded = false;
+    for (const CopyRead& each : reads) {
+      if (!is_answered_read(each.read)) continue;
+      asked.push_back(each.read.via);
+      has_forwarded = has_forwarded || !each.is_alone;
+    }
+    if (!has_forwarded || repeats == kRepeatsMax ||
+        (confirmed_losses_ >= kConfirmedMax && !has_refuted_loss_)) {
+      ++confirmed_losses_;
+      return on_read(reads);
+    }
+    source_.read_key(
+        key, asked,
+        [self = shared_from_this(), reads, repeats](const CopyReads& again) {
+          self->confirm_loss(self->with_better(reads, again), repeats + 1);
+        },
+        CopySource::Lists::of_all);
+  }
+
+  // Takes the answers of `again` that have the write, or that show a node's own copy.
+  [[nodiscard]] CopyReads with_better(CopyReads reads, const CopyReads& again) const {
+    for (const CopyRead& each : again) {
+      if (!is_answered_read(each.read)) continue;
+      if (!each.is_alone && write_missed_by(each.read, source_.world()) != nullptr) continue;
+      for (CopyRead& earlier : reads) {
+        if (earlier.read.via == each.read.via) earlier = each;
+      }
+    }
+    return reads;
   }
 
   void on_read(const CopyReads& reads) {
@@ -97,6 +143,8 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
   std::size_t in_a_row_ = 0;
   std::set<std::size_t> unsettled_;  // positions in keys_
   bool is_last_pass_ = false;
+  int confirmed_losses_ = 0;
+  bool has_refuted_loss_ = false;
   std::map<NodeId, int> timeouts_;
 };
 

@@ -64,6 +64,12 @@ class Forwarding(Store):
         text = scenario("reads=on-miss no-repair", outage("write: { key: key-4, via: node-1 }"), direct_read=READ)
         self.assertEqual(self.violation(CONVERGE, text)["code"], "missing")
 
+    def test_a_write_is_not_lost_because_the_reads_were_passed_to_replicas_that_lack_it(self):
+        steps = ("crash: [node-2, node-3]", "write: { keys: key-1..key-12, via: node-1 }", "restart: [node-2, node-3]")
+        self.assertEqual(self.broken(scenario("reads=any no-repair", steps)), {CONVERGE})
+        self.passing(scenario("reads=any no-repair", steps), f"check=[{SURVIVE}]")
+        self.assertIn(SURVIVE, self.broken(scenario("reads=any no-repair forgets", (*steps, "crash: node-1, for: 1s"))))
+
     def test_a_slow_repair_has_all_of_the_settle_limit(self):
         self.assertEqual(self.passing(scenario("reads=forward sync=5"))["warnings"], [])
         self.violation(CONVERGE, scenario("reads=forward sync=12"))

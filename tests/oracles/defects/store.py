@@ -8,6 +8,7 @@ It is correct unless it has one of the defects that cases.py lists. These traits
   reads=forward  it asks the other owners too, and answers with what it has after a timeout
   reads=on-miss  it does so only for a key that it lacks
   reads=quorum   it refuses unless another owner answers
+  reads=any      it answers with the copy of an arbitrary owner
   sync=SECONDS   a node accepts repairs only that long after its start
   fences         a node exits if it hears nobody for two seconds, or crashes with fences=segfault
 
@@ -148,6 +149,8 @@ def read(key, answer):
     def done(copies):
         if "no-repair-but-by-reads" in TRAITS:
             merge({key: max([ABSENT, *copies], key=lambda copy: copy[0])})
+        if READS == "any":
+            return answer(*answer_with((own + copies)[posix.urandom(1)[0] % len(own + copies)]))
         if copies or (own and READS != "quorum"):
             return answer(*answer_with(max(own + copies, key=lambda copy: copy[0])))
         return answer(503, "no other owner answers")
