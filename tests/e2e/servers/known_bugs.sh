@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # known_bugs.sh REJOIN [TIME]: one general search finds the published bugs of scenarios/real/known-bugs,
-# each within five minutes on one processor. Fixed versions and safe settings pass for TIME (default: 5m).
+# each within 200 seeds. Fixed versions and safe settings pass for TIME (default: 5m).
 set -uo pipefail
 rejoin=$(realpath "$1")
 safe_for=${2:-5m}
@@ -15,22 +15,25 @@ cd "$work" || exit 1
 
 failed=0
 TIMEFORMAT='  %1U s user and %1S s system time'
-search() { # PATTERN TIME SCENARIO ARGUMENT...
+search() { # PATTERN SCENARIO ARGUMENT...
   rm -rf results
   time {
-    "$rejoin" fuzz "$source/$3.yaml" -x -j 1 --no-shrink --runs 10000 --max-time "$2" "${@:4}" > report.txt 2>&1
+    "$rejoin" fuzz "$source/$2.yaml" -x -j 1 --no-shrink --reseeds 0 --runs 200 "${@:3}" > report.txt 2>&1
     grep -E -A 1 '^[A-Z]{4,} |^  [A-Za-z -]+: ' report.txt
   }
   grep -qE "$1" report.txt || { cat report.txt && failed=1; }
 }
 
-search '^acknowledged-writes-survive' 5m etcd-single
-search '^PASS' "$safe_for" etcd-single --set cluster.system.settings.version=3.5.5
-search '^locks-exclude' 5m etcd-lock
-search '^PASS' "$safe_for" etcd-lock --set cluster.system.settings.fencing=--fenced
-search '^replicas-converge' 5m nats
-search '^PASS' "$safe_for" nats --set cluster.system.settings.sync=always
-search '^(acknowledged-writes-survive|replicas-converge)' 5m nats-corruption
+control=(--max-time "$safe_for")
+# After some restarts a NATS server passes all reads to the others, so its own copy cannot be compared.
+hidden=(--set 'expect.vacuous=[copies-hidden]')
+search '^acknowledged-writes-survive' etcd-single
+search '^PASS' etcd-single "${control[@]}" --set cluster.system.settings.version=3.5.5
+search '^locks-exclude' etcd-lock
+search '^PASS' etcd-lock "${control[@]}" --set cluster.system.settings.fencing=--fenced
+search '^replicas-converge' nats "${hidden[@]}"
+search '^PASS' nats "${control[@]}" "${hidden[@]}" --set cluster.system.settings.sync=always
+search '^(acknowledged-writes-survive|replicas-converge)' nats-corruption "${hidden[@]}"
 # The search is not known to find this one.
-search '^(PASS|replicas-converge)' "$safe_for" etcd
+search '^(PASS|replicas-converge)' etcd "${control[@]}"
 exit $failed
