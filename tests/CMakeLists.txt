@@ -173,7 +173,9 @@ rejoin_test("e2e/compare: the risk of a winner" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/risks.py ${rejoin} BuiltIn)
 rejoin_test("e2e/compare: risks, remedies and the search of external winners" TIER extended
   TARGETS rejoin COMMAND python3 -B ${here}/e2e/compare/risks.py ${rejoin} BuiltInVariants External)
-foreach(subject racing whole_cost calculated)
+rejoin_test("e2e/compare: racing" TIER nightly TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/racing.py ${rejoin})
+foreach(subject whole_cost calculated)
   rejoin_test("e2e/compare: ${subject}" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()
@@ -201,7 +203,7 @@ rejoin_test("e2e/cluster: the published results that need few trials are reprodu
   TARGETS rejoin COMMAND ${here}/e2e/cluster/published.sh ${rejoin} jump-join rendezvous-join
     rateless-iblt-4 raft-split-5 swim-suspicion)
 
-rejoin_test("e2e/cli: every example of --help works" TIER extended TARGETS rejoin rejoin-hunt
+rejoin_test("e2e/cli: every example of --help works" TIER nightly TARGETS rejoin rejoin-hunt
   STEPS playground compose COMMAND python3 -B ${here}/e2e/cli/help_examples.py ${rejoin})
 rejoin_test("e2e/strategies: sync handlers in Python" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/strategies/handlers.py ${rejoin} Python)
@@ -222,17 +224,17 @@ rejoin_test("e2e/serve: real nodes behave as simulated ones do" TIER extended TA
 rejoin_test("sim/explore/fuzz: a lost log of one of two voters is not blamed on Raft" TIER default TARGETS rejoin
   PROPERTIES PASS_REGULAR_EXPRESSION "^PASS.*node-2 lost its log"
   COMMAND ${rejoin} run ${PROJECT_SOURCE_DIR}/scenarios/regressions/found/two-voters.yaml)
-function(campaign_test subject)
-  rejoin_test("e2e/campaign: ${subject}" TIER extended TARGETS rejoin ${ARGN}
+function(campaign_test subject tier)
+  rejoin_test("e2e/campaign: ${subject}" TIER ${tier} TARGETS rejoin ${ARGN}
     PROPERTIES ENVIRONMENT REJOIN=${rejoin} COMMAND python3 -B ${here}/e2e/campaign/${subject}.py)
 endfunction()
-campaign_test(control_plane)
-campaign_test(history PACKAGES git)
-campaign_test(parallel STEPS engines)
-campaign_test(pods)
-campaign_test(saved)
-campaign_test(slurm_errors)
-campaign_test(slurm STEPS engines PACKAGES iproute2)
+campaign_test(control_plane extended)
+campaign_test(history extended PACKAGES git)
+campaign_test(parallel extended STEPS engines)
+campaign_test(pods nightly)
+campaign_test(saved extended)
+campaign_test(slurm_errors extended)
+campaign_test(slurm nightly STEPS engines PACKAGES iproute2)
 
 # ---- Third-party checkers, on the histories and reports of rejoin --------------------------------
 add_executable(rejoin_histories EXCLUDE_FROM_ALL oracles/porcupine/histories.cpp)
@@ -315,7 +317,7 @@ if(REJOIN_REAL)
     PACKAGES openssl COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Shapes)
   rejoin_test("e2e/protocols: the checkup covers other roles, and says what it did not test" TIER default
     TARGETS rejoin COMMAND python3 -B ${here}/e2e/protocols/habits.py ${rejoin} Checkup Kernel)
-  rejoin_test("e2e/protocols: init with the habits of public stores" TIER extended
+  rejoin_test("e2e/protocols: init with the habits of public stores" TIER nightly
     TARGETS rejoin COMMAND python3 -B ${here}/e2e/protocols/habits.py ${rejoin} Requests Clusters Failover)
   rejoin_test("e2e/protocols: init with gRPC" TIER extended TARGETS rejoin
     PACKAGES openssl python3-h2 python3-protobuf COMMAND python3 -B ${here}/e2e/protocols/init.py ${rejoin} Grpc)
@@ -336,7 +338,7 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
   rejoin_test("e2e/servers: failures that need a weaker file system than ext4" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/checkup_reports.py ${rejoin} Filesystems)
-  rejoin_test("e2e/servers: the checkup passes logkv, and finds two of its bugs" TIER extended
+  rejoin_test("e2e/servers: the checkup passes logkv, and finds two of its bugs" TIER nightly
     TARGETS rejoin PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/checkup.py ${rejoin})
   rejoin_test("e2e/servers: correct servers pass the checkup and the seeds after it" TIER nightly
     TARGETS rejoin PACKAGES ${go} nodejs@node COMMAND ${here}/e2e/servers/correct_servers.sh ${rejoin})
@@ -350,7 +352,9 @@ if(REJOIN_REAL)
     COMMAND python3 -B ${here}/e2e/servers/drivers.py ${rejoin} Causes)
   rejoin_test("e2e/servers: the SQL driver serves the models" TIER nightly TARGETS rejoin
     PACKAGES postgresql-15 python3-psycopg2 COMMAND python3 -B ${here}/e2e/servers/drivers.py ${rejoin} Sql)
-  foreach(subject Timing Searches Damage Replicas Reports Root)
+  rejoin_test("e2e/servers: blind spots, Timing" TIER nightly TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/blind_spots.py ${rejoin} Timing)
+  foreach(subject Searches Damage Replicas Reports Root)
     rejoin_test("e2e/servers: blind spots, ${subject}" TIER extended TARGETS rejoin
       COMMAND python3 -B ${here}/e2e/servers/blind_spots.py ${rejoin} ${subject})
   endforeach()
@@ -367,20 +371,22 @@ if(REJOIN_REAL)
   rejoin_test("e2e/servers: own copies, behind forwarded reads and refusals" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/own_copies.py ${rejoin})
   rejoin_test("oracles/defects: no defect passes a sample of the files that describe a store" TIER extended
-    TARGETS rejoin COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin})
+    TARGETS rejoin COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --only ^check_file)
+  rejoin_test("oracles/defects: no defect passes a sample of the files that init writes" TIER nightly
+    TARGETS rejoin COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --only ^check_init)
   foreach(reads local forward on-miss quorum)
     rejoin_test("oracles/defects: no defect passes any file, with reads=${reads}" TIER nightly TARGETS rejoin
       COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --all --only reads=${reads})
   endforeach()
   foreach(subject rounds init)
-    rejoin_test("e2e/servers: sharding, ${subject}" TIER extended TARGETS rejoin
+    rejoin_test("e2e/servers: sharding, ${subject}" TIER nightly TARGETS rejoin
       COMMAND python3 -B ${here}/e2e/servers/sharding_${subject}.py ${rejoin})
   endforeach()
   rejoin_test("e2e/servers: values, the path of a write" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Paths)
-  rejoin_test("e2e/servers: values, encodings, moments, repairs and fixes" TIER extended TARGETS rejoin
+  rejoin_test("e2e/servers: values, encodings, moments, repairs and fixes" TIER nightly TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Encodings Moments LateSteps Repairs Matrix Fixes)
-  rejoin_test("e2e/servers: values, the cost of a repair agrees with a service's counters" TIER extended
+  rejoin_test("e2e/servers: values, the cost of a repair agrees with a service's counters" TIER nightly
     TARGETS rejoin PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/values.py ${rejoin} Accuracy)
   rejoin_test("e2e/servers: crash reports of Python, and rejected responses" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/crash_reports.py ${rejoin} Python Responses)
@@ -421,10 +427,11 @@ rejoin_test("e2e/systems: a library in Rust serves transactions" TIER extended T
 # ---- The page ------------------------------------------------------------------------------------
 rejoin_test("page: its TypeScript has no type errors" TIER extended STEPS node-modules
   COMMAND ${PROJECT_SOURCE_DIR}/reports/page/test/types.sh)
-rejoin_test("page: in a browser, as the program writes it" TIER extended
-  TARGETS rejoin PACKAGES chromium firefox-esr STEPS playground
+rejoin_test("page: in a browser, a sample of the reports" TIER extended
+  TARGETS rejoin PACKAGES chromium STEPS node-modules
   PROPERTIES COST 300 ENVIRONMENT REJOIN=${rejoin}
-  COMMAND ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
+  COMMAND ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh test/run.test.mjs test/real.test.mjs
+    test/comparison.test.mjs test/diagram.test.mjs test/history.test.mjs)
 rejoin_test("page: in a browser, and all of the playground in Firefox too" TIER nightly
   TARGETS rejoin PACKAGES chromium firefox-esr STEPS playground
   PROPERTIES ENVIRONMENT REJOIN=${rejoin}
@@ -459,8 +466,12 @@ function(lint_test check claim)
     PROPERTIES ${its_PROPERTIES} COMMAND python3 -B ${here}/rules/lint/lint.py ${check} ${its_WITH})
 endfunction()
 lint_test(format "is right in new C++ files" PACKAGES clang-format-16)
-lint_test(clang-tidy "finds no mistake in new C++ files" WITH ${PROJECT_BINARY_DIR}/lint
-  PACKAGES clang-tidy-22 libbenchmark-dev libraft-dev libvalijson-dev PROPERTIES PROCESSORS 2 COST 400)
+set(tidy_packages clang-tidy-22 libbenchmark-dev libraft-dev libvalijson-dev)
+lint_test(clang-tidy-recent "finds no mistake in new C++ files" WITH ${PROJECT_BINARY_DIR}/lint
+  PACKAGES ${tidy_packages} PROPERTIES PROCESSORS 2 COST 400)
+rejoin_test("rules/lint: the static analyzer finds no mistake in any new C++ file" TIER nightly
+  PACKAGES git ${tidy_packages} PROPERTIES PROCESSORS 2
+  COMMAND python3 -B ${here}/rules/lint/lint.py clang-tidy ${PROJECT_BINARY_DIR}/lint-all)
 lint_test(ruff "finds no mistake in new Python files" PACKAGES python3-venv)
 lint_test(mypy "accepts the types of new Python files" PACKAGES mypy)
 lint_test(shellcheck "finds no mistake in new shell scripts" PACKAGES shellcheck)

@@ -59,7 +59,7 @@ TEST_CASE("run prints one screen by default, and the full report with -v") {
 }
 
 TEST_CASE("run prints at most 35 lines for every built-in scenario" *
-          doctest::test_suite("extended")) {
+          doctest::test_suite("nightly")) {
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
     if (file.name.starts_with("maelstrom/") || file.name.starts_with("servers/"))
       continue;  // they need a program

@@ -277,7 +277,7 @@ TEST_CASE("question production: hints beat a full copy after a short outage" *
 }
 
 TEST_CASE("question large: trees fetch each changed key once, and a full copy fetches all" *
-          doctest::test_suite("extended")) {
+          doctest::test_suite("nightly")) {
   const Finished done = rejoin({"compare", kFolder + "large.yaml", "--sync", "merkle,rejoin-sync",
                                 "--seeds", "1", "--no-reruns", "--out", "json=-"});
   REQUIRE_MESSAGE(done.status == 0, done.err);

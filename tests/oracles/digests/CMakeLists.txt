@@ -17,7 +17,7 @@ string(TOLOWER ${CMAKE_BUILD_TYPE} type)
 set(this_build "${type}=${PROJECT_BINARY_DIR}/rejoin_digests\n")
 set(builds "${this_build}")
 set(sampled_builds "${builds}")
-# The nightly tests build and compare these. Only `./dev digests` builds the others.
+# The nightly tests build and compare these. Only `./dev digests` builds them all.
 set(sampled gcc-O0 clang-O3)
 # digest_variant(PRESET PACKAGES FILE...): the core built as that preset says (CMakePresets.json). A
 # build without one of the files that it takes, programs or folders, stands in the list with the
@@ -67,6 +67,8 @@ digest_variant(aarch64 "g++-aarch64-linux-gnu qemu-user" aarch64-linux-gnu-g++ q
 set(wasm32 "wasm32=${CMAKE_CURRENT_SOURCE_DIR}/wasm32.mjs\n")
 string(APPEND builds ${wasm32})
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/digest-builds-wasm32.txt CONTENT "${this_build}${wasm32}")
+string(REGEX MATCH "clang-O0[^\n]*\n" clang "${builds}")
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/digest-builds-clang.txt CONTENT "${this_build}${clang}")
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/digest-builds.txt CONTENT "${builds}")
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/digest-builds-sampled.txt CONTENT "${sampled_builds}")
 
@@ -75,8 +77,14 @@ file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/digest-builds-sampled.txt CONTENT "$
 rejoin_test("oracles/digests: schedules are written for programs without YAML" TIER extended
   TARGETS rejoin_schedules PROPERTIES FIXTURES_SETUP digest_sample
   COMMAND rejoin_schedules ${PROJECT_BINARY_DIR}/digest-sample 1 20000 ${PROJECT_SOURCE_DIR}/scenarios)
-# The playground is built anyway, and differs in compiler, optimization, standard library and word size.
-rejoin_test("oracles/digests: clang gives the same digests in WebAssembly" TIER extended
+# This is the second compiler's cheapest build.
+rejoin_test("oracles/digests: clang gives the same digests without optimizing" TIER extended
+  TARGETS rejoin_digests rejoin_schedules rejoin_digest_table variant_clang-O0 PACKAGES clang-16
+  PROPERTIES FIXTURES_REQUIRED digest_sample PROCESSORS 2
+  COMMAND rejoin_digest_table ${PROJECT_BINARY_DIR}/digest-builds-clang.txt 40
+    ${PROJECT_BINARY_DIR}/digest-sample)
+# The playground differs in compiler, optimization, standard library and word size.
+rejoin_test("oracles/digests: clang gives the same digests in WebAssembly" TIER nightly
   TARGETS rejoin_digests rejoin_schedules rejoin_digest_table STEPS playground
   PROPERTIES FIXTURES_REQUIRED digest_sample PROCESSORS 2
   COMMAND rejoin_digest_table ${PROJECT_BINARY_DIR}/digest-builds-wasm32.txt 40

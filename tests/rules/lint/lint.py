@@ -2,7 +2,10 @@
 """Runs one linter on the files that are new enough to be subject to it, or on the given files.
 
 usage: lint.py format|ruff|mypy|shellcheck [FILE...]
-       lint.py clang-tidy BUILD_DIR [FILE...]
+       lint.py clang-tidy|clang-tidy-recent BUILD_DIR [FILE...]
+
+clang-tidy-recent runs every check but the static analyzer on all of these files. The analyzer, which
+takes twice as long as the rest, gets only those that changed in or since the last 50 commits.
 
 Exit status: 0 clean, 1 findings, 2 bad arguments, 77 skipped (a tool or the history is missing).
 """
@@ -28,6 +31,7 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "rejo
 CPP_BASE = "8e797624d2f10a74b14b44a071f22bfbf77694b7"
 SCRIPT_BASE = "405f34eb8722d640a9c07bbcbe74f3e65b638471"
 CLANG_TIDY = "clang-tidy-22"
+RECENT_COMMITS = 50
 RUFF_VERSION = "0.17.8"
 # These need libraries that may be missing. Without a compile command, only their format is checked.
 OPTIONAL_SOURCES = re.compile(r"bench/peers/(ns3|simgrid)\.cpp|scenarios/systems/libraft/.*")
@@ -75,6 +79,15 @@ def new_files(base: str) -> list[str]:
             else:
                 old.discard(paths[-1])
         return [file for file in git("ls-files") if file not in old and os.path.isfile(file)]
+
+
+def recent_files() -> set[str]:
+    commands = [
+        ["log", f"-{RECENT_COMMITS}", "--format=", "--name-only"],
+        ["diff", "--name-only", "HEAD"],
+        ["ls-files", "--others", "--exclude-standard"],
+    ]
+    return {file for each in commands for file in subprocess.check_output(["git", *each, "-z"], text=True).split("\0")}
 
 
 def language(file: str) -> str:
@@ -154,9 +167,10 @@ def compilations(build: Path) -> dict[str, Compilation]:
 class ClangTidy:
     """Checks each target as one translation unit, so that its headers are parsed only once."""
 
-    def __init__(self, build: Path, reported: list[str]) -> None:
+    def __init__(self, build: Path, reported: list[str], analyzed: set[str]) -> None:
         self.build = build
         self.reported = reported
+        self.analyzed = analyzed
         self.setup = capture(tool(CLANG_TIDY), "--version").stdout.partition("\n")[0]
         self.setup += Path(".clang-tidy").read_text() + Path(__file__).read_text()
         self.compiled = compilations(build)
@@ -169,7 +183,7 @@ class ClangTidy:
     def stamp(self, file: str) -> Path:
         """Returns the cache entry that exists if `file` has passed with its present inputs."""
         flags = str(self.how(file).flags).replace(str(self.build), "").replace(str(ROOT), "")
-        key = hashlib.sha256((self.setup + flags).encode())
+        key = hashlib.sha256(f"{self.setup}{flags}{file in self.analyzed}".encode())
         for name in inputs(file):
             key.update(f"{name} {name in self.reported}".encode() + Path(name).read_bytes())
         return CACHE / "lint" / key.hexdigest()
@@ -177,13 +191,17 @@ class ClangTidy:
     def run(self, files: list[str]) -> tuple[bool, str]:
         # The analyzer starts only from functions in .cpp files that a main file named UnifiedSource
         # includes directly. So headers get a .cpp alias, and come before all that includes them.
+        # A file that is not to be analyzed is included through a header.
         files = sorted(files, key=lambda file: (file.endswith(".cpp"), len(inputs(file))))
         with tempfile.TemporaryDirectory() as scratch:
             unit = Path(scratch, "UnifiedSource.cpp")
             with unit.open("w") as text:
-                for file in files:
+                for number, file in enumerate(files):
                     path = ROOT / file
-                    if file.endswith(".hpp"):
+                    if file not in self.analyzed:
+                        path = Path(scratch, f"{number}.h")
+                        path.write_text(f'#include "{ROOT / file}"  // NOLINT(bugprone-suspicious-include)\n')
+                    elif file.endswith(".hpp"):
                         path = Path(scratch, f"{file}.cpp")
                         path.parent.mkdir(parents=True, exist_ok=True)
                         path.symlink_to(ROOT / file)
@@ -240,10 +258,10 @@ def usage(problem: str) -> NoReturn:
 
 
 def main(check: str = "", *args: str) -> bool:
-    languages = {"format": "c++", "clang-tidy": "c++", "ruff": "python", "mypy": "python"}
-    wanted = {**languages, "shellcheck": "shell"}.get(check) or usage(f"unknown check '{check}'")
+    languages = {"format": "c++", "clang-tidy": "c++", "clang-tidy-recent": "c++"}
+    wanted = {**languages, "ruff": "python", "mypy": "python", "shellcheck": "shell"}.get(check) or usage(f"unknown check '{check}'")
     paths = [Path(arg).resolve() for arg in args]
-    if check == "clang-tidy":
+    if check.startswith("clang-tidy"):
         if not paths or paths[0].is_file():
             usage("clang-tidy needs a build directory")
         build = paths.pop(0)
@@ -261,7 +279,9 @@ def main(check: str = "", *args: str) -> bool:
         case "format":
             return passes(tool("clang-format-16"), "--dry-run", "-Werror", *files)
         case "clang-tidy":
-            return ClangTidy(build, files).check(files)
+            return ClangTidy(build, files, set(files)).check(files)
+        case "clang-tidy-recent":
+            return ClangTidy(build, files, recent_files()).check(files)
         case "ruff":
             return passes(ruff(), "check", "--no-cache", *files)
         case "mypy":

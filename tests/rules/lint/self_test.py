@@ -62,7 +62,7 @@ class LintTest(unittest.TestCase):
         write("build/rules/lint/lint.py", re.sub("[0-9a-f]{40}", git("rev-parse", "HEAD"), script))
 
     def expect(self, check, rejected=()):
-        build = ["build/cmake"] if check == "clang-tidy" else []
+        build = ["build/cmake"] if check.startswith("clang-tidy") else []
         command = [sys.executable, "build/rules/lint/lint.py", check, *build]
         done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         if done.returncode == 77:
@@ -99,6 +99,25 @@ class LintTest(unittest.TestCase):
         self.expect("clang-tidy")
         write("src/old-a.hpp", "")
         self.expect("clang-tidy", ["src/a.cpp"])
+
+    def test_only_the_analyzer_is_limited_to_recent_files(self):
+        bad = {f"src/{name}": SAMPLES[name][1] for name in ("a.cpp", "a.hpp")}
+        for name, text in bad.items():
+            write(name, text.replace("read_null", f"read_{name[-3:]}"))
+        self.expect("clang-tidy-recent", bad)
+        commit()
+        for _ in range(49):
+            git("commit", "--allow-empty", "-m", "Change nothing")
+        self.expect("clang-tidy-recent", bad)
+        git("commit", "--allow-empty", "-m", "Change nothing")
+        self.expect("clang-tidy-recent")
+        self.expect("clang-tidy", bad)
+        for name in bad:
+            write(name, f"#pragma once\ninline bool same_{name[-3:]}(int x) {{ return x == x; }}\n")
+        commit()
+        for _ in range(50):
+            git("commit", "--allow-empty", "-m", "Change nothing")
+        self.expect("clang-tidy-recent", bad)
 
     def test_old_files_stay_exempt_when_they_are_moved_and_rewritten(self):
         for name in SAMPLES:

@@ -181,7 +181,7 @@ TEST_CASE("a pause of 1ms changes no step's effect: steps that start, stop or in
 }
 
 TEST_CASE("a pause of 1ms changes no step's effect: all other pairs" *
-          doctest::test_suite("extended")) {
+          doctest::test_suite("nightly")) {
   CHECK(check_pairs([](const Subject& first, const Subject& second) {
           return !first.acts_on_process || !second.acts_on_process;
         }) > 10'000);

@@ -61,7 +61,7 @@ TEST_CASE("every scenario file of the project is right, for any seed") {
 }
 
 TEST_CASE("a schedule that is written and read back runs to the same digest, of every file" *
-          doctest::test_suite("extended")) {
+          doctest::test_suite("nightly")) {
   const Vocabulary vocabulary = linked_vocabulary();
   for (const std::string& file : project_files()) {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {

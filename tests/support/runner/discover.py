@@ -18,8 +18,8 @@ def ctest_script(program: Path, tier: str, suffix: str) -> str:
         source, title = Path(case.attrib["filename"]), case.attrib["name"]
         folder, suite = source.parent.as_posix().rpartition("tests/")[2], case.get("testsuite")
         name = f"{folder} {suffix}".strip() + f": {title}"
-        if suite not in (None, "", "extended"):
-            raise SystemExit(f"{source}: `{title}` has the test suite `{suite}`; only `extended` is known")
+        if suite not in (None, "", "extended", "nightly"):
+            raise SystemExit(f"{source}: `{title}` has the test suite `{suite}`; use `extended` or `nightly`")
         if name in names:
             raise SystemExit(f"{source}: two test cases are named `{name}`")
         names.add(name)

@@ -47,7 +47,7 @@ endfunction()
 #              [EXTENDED_TARGETS ...] [EXTENDED_PACKAGES ...] [SUFFIX WORD] [MERGE_INTO SUITE]
 #              [OWN_ALLOCATOR]):
 # the program NAME_test, one translation unit with the doctest cases of tests/FOLDER/*.cpp. Each case
-# is a ctest test named "FOLDER[ WORD]: case". Its tier is `extended` if the suite or the case says so.
+# is a ctest test named "FOLDER[ WORD]: case". It has the tier of the suite, or else of the case.
 # With REJOIN_MERGE, the cases become part of the program of SUITE, which must be defined earlier.
 function(rejoin_suite name)
   cmake_parse_arguments(PARSE_ARGV 1 its OWN_ALLOCATOR "TIER;SUFFIX;MERGE_INTO"
@@ -79,7 +79,7 @@ function(rejoin_suite name)
   endif()
   list(TRANSFORM its_FOLDERS APPEND " ${its_SUFFIX}")
   list(TRANSFORM its_FOLDERS STRIP)
-  foreach(tier default extended)
+  foreach(tier default extended nightly)
     foreach(folder IN LISTS its_FOLDERS)
       if(NOT its_TIER OR tier STREQUAL its_TIER)
         rejoin_record_needs(folder "${folder}" ${tier})

@@ -20,7 +20,7 @@ SKIPS = "support/runner/skips.txt"
 SLOWEST_SHOWN = 20
 STRING = r'"(?:[^"\\]|\\.)*"'
 CASE = re.compile(
-    rf'^TEST_CASE(?:_FIXTURE)?\((?:\s*\w+,)?((?:\s*{STRING})+)(\s*\*\s*doctest::test_suite\("extended"\))?',
+    rf'^TEST_CASE(?:_FIXTURE)?\((?:\s*\w+,)?((?:\s*{STRING})+)(?:\s*\*\s*doctest::test_suite\("(\w+)"\))?',
     re.MULTILINE,
 )
 
@@ -45,9 +45,9 @@ def cases_in(folder: Path, with_planted_bugs: bool) -> list[tuple[str, str, Path
         text = source.read_text(encoding="utf-8")
         if not with_planted_bugs:
             text = re.sub(r"^#ifdef REJOIN_HUNT$.*?^#endif", "", text, flags=re.MULTILINE | re.DOTALL)
-        for title, extended in CASE.findall(text):
+        for title, tier in CASE.findall(text):
             name = "".join(json.loads(part) for part in re.findall(STRING, title))
-            cases.append((name, "extended" if extended else "default", source))
+            cases.append((name, tier or "default", source))
     return cases
 
 

@@ -108,14 +108,17 @@ class Runner(unittest.TestCase):
     def test_cases_are_known_before_they_are_built_and_none_is_left_out(self):
         self.configure(
             "set(its_TARGETS tool)\nrejoin_record_needs(folder unit default)\n"
-            "set(its_TARGETS heavy)\nrejoin_record_needs(folder unit extended)"
+            "set(its_TARGETS heavy)\nrejoin_record_needs(folder unit extended)\n"
+            "set(its_TARGETS tool heavy)\nrejoin_record_needs(folder unit nightly)"
         )
         (self.root / "tests/unit").mkdir()
         (self.root / "tests/unit/x_test.cpp").write_text(
             'TEST_CASE("quick") {}\nTEST_CASE("a long "\n    "name" *\n    doctest::test_suite("extended")) {}\n'
+            'TEST_CASE("at night" * doctest::test_suite("nightly")) {}\n'
         )
         self.assertEqual(self.says(0, "", "needs", "--name=unit: quick"), "target=tool\n")
         self.assertEqual(self.says(0, "", "needs", "--name=a long name"), "target=heavy\n")
+        self.assertEqual(self.says(0, "", "needs", "--tier=nightly", "--name=unit"), "target=tool\ntarget=heavy\n")
         self.says(1, "`unit: quick` is in the sources, but ctest has no such default test", "run")
         (self.root / "tests/unit").rename(self.root / "tests/forgotten")
         self.says(1, "has the folder tests/forgotten", "needs")
