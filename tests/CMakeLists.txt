@@ -127,7 +127,7 @@ rejoin_test("e2e/cluster: each preset breaks only what its design explains" TIER
   TARGETS rejoin COMMAND python3 -B ${here}/e2e/cluster/preset_searches.py ${rejoin})
 rejoin_test("e2e/cluster: each preset breaks only what its design explains, in long searches" TIER nightly
   TARGETS rejoin COMMAND python3 -B ${here}/e2e/cluster/preset_searches.py ${rejoin} --seeds 50001..50500)
-rejoin_test("e2e/cluster: everything" TIER extended TARGETS rejoin
+rejoin_test("e2e/cluster: everything" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cluster/everything.py ${rejoin})
 rejoin_test("oracles/search: mutants, and searches for planted bugs" TIER extended TARGETS rejoin-hunt
   COMMAND python3 -B ${here}/oracles/search/self_test.py $<TARGET_FILE:rejoin-hunt>)
@@ -230,7 +230,7 @@ function(campaign_test subject tier)
 endfunction()
 campaign_test(control_plane extended)
 campaign_test(history extended PACKAGES git)
-campaign_test(parallel extended STEPS engines)
+campaign_test(parallel nightly STEPS engines)
 campaign_test(pods nightly)
 campaign_test(saved extended)
 campaign_test(slurm_errors extended)

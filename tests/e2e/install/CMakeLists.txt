@@ -1,7 +1,7 @@
 # Whether rejoin works where it was not built.
 set(installed rejoin rejoin_archive rejoin_main)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
-rejoin_test("e2e/install: a project finds what was installed, and adds plugins" TIER extended
+rejoin_test("e2e/install: a project finds what was installed, and adds plugins" TIER nightly
   TARGETS ${installed} PROPERTIES PROCESSORS 2 RESOURCE_LOCK install
   COMMAND ${here}/outside.sh installed ${PROJECT_BINARY_DIR})
 rejoin_test("e2e/install: a project fetches the sources, and adds plugins" TIER nightly
@@ -10,7 +10,7 @@ rejoin_test("e2e/install: ./dev install leaves a complete program" TIER extended
   TARGETS rejoin PROPERTIES RUN_SERIAL TRUE COMMAND ${here}/dev_install.sh ${PROJECT_BINARY_DIR})
 rejoin_test("e2e/install: the optimized program gives the same digest" TIER nightly
   PROPERTIES RUN_SERIAL TRUE COMMAND ${here}/dev_install.sh)
-rejoin_test("e2e/install: the Debian package is complete" TIER extended
+rejoin_test("e2e/install: the Debian package is complete" TIER nightly
   TARGETS rejoin PACKAGES dpkg-dev file PROPERTIES RESOURCE_LOCK install
   COMMAND ${here}/package.sh ${PROJECT_BINARY_DIR})
 rejoin_test("e2e/install: plain cmake needs only the program's libraries, wherever they are" TIER extended

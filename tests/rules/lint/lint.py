@@ -4,8 +4,8 @@
 usage: lint.py format|ruff|mypy|shellcheck [FILE...]
        lint.py clang-tidy|clang-tidy-recent BUILD_DIR [FILE...]
 
-clang-tidy-recent runs every check but the static analyzer on all of these files. The analyzer, which
-takes twice as long as the rest, gets only those that changed in or since the last 50 commits.
+clang-tidy-recent runs every check but the static analyzer on all of these files. The analyzer is slow,
+and gets only those that changed in or since the last 50 commits.
 
 Exit status: 0 clean, 1 findings, 2 bad arguments, 77 skipped (a tool or the history is missing).
 """
