@@ -1,4 +1,4 @@
-# Runs the checks that repeat the build in other configurations.
+# Runs the slowest tests, and the checks that repeat the build in other configurations.
 name: nightly
 
 on:
