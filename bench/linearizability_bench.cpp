@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/random.hpp"
 #include "sim/history/linearizability/search.hpp"
@@ -99,7 +100,7 @@ void witness(benchmark::State& state) {
     return call.kind == CallKind::read && call.returned && call.version != kAbsent;
   };
   std::find_if(calls.rbegin(), calls.rend(), reads_value)->version =
-      std::find_if(calls.begin(), calls.end(), reads_value)->version;
+      algo::find_if(calls, reads_value)->version;
   for (auto _ : state) {
     CHECK_THAT(linearize(calls).verdict == Linearizability::not_linearizable);
     const Witness found = find_witness(calls);

@@ -13,21 +13,20 @@
 #include <malloc.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <ctime>
 #include <fstream>
 #include <functional>
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/message.hpp"
 #include "model/partition_map.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/sync/messages.hpp"
@@ -174,8 +173,8 @@ class Loader final : public Process {
     Lane& lane = lanes_[partition.value];
     PushRequest request{.head = {}, .records = std::exchange(lane.records, {})};
     lane.records.reserve(kBatch);
-    std::sort(request.records.begin(), request.records.end(),
-              [](const Record& a, const Record& b) { return a.key < b.key; });
+    algo::stable_sort(request.records,
+                      [](const Record& a, const Record& b) { return a.key < b.key; });
     for (const NodeId owner : map_.owners_of(partition)) {
       request.head = head(partition, owner);
       ++lane.awaited;
@@ -217,7 +216,7 @@ class Loader final : public Process {
   std::uint64_t sent_ = 0;
   std::uint64_t awaited_ = 0;
   std::uint64_t records_ = 0;
-  std::set<std::pair<PartitionId, Bytes>> trees_;
+  TreeSet<std::pair<PartitionId, Bytes>> trees_;
 };
 
 // ---- The cluster -------------------------------------------------------------------------------

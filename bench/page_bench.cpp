@@ -6,8 +6,8 @@
 #include <fstream>
 
 #include "model/run_events.hpp"
-#include "reports/html.hpp"
-#include "reports/run/run_page.hpp"
+#include "reports/html/html.hpp"
+#include "reports/html/run_page.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 

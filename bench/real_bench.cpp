@@ -14,10 +14,10 @@
 #include <string>
 
 #include "model/check.hpp"
-#include "sim/linux/tracer/guest_filter.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/servers/linux/tracer/guest_filter.hpp"
 
 namespace rejoin::sim {
 namespace {

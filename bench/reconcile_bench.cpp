@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <map>
 #include <memory>
 #include <string>
 #include <tuple>
@@ -16,6 +15,7 @@
 #include "model/check.hpp"
 #include "model/message.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/leaf_index.hpp"
@@ -112,7 +112,7 @@ struct Data {
 
 // All stay, some 150 bytes a key: they are told apart by their addresses.
 const Data& data(std::uint64_t keys, std::uint64_t differences) {
-  static std::map<std::pair<std::uint64_t, std::uint64_t>, std::unique_ptr<Data>> all;
+  static TreeMap<std::pair<std::uint64_t, std::uint64_t>, std::unique_ptr<Data>> all;
   auto& one = all[{keys, differences}];
   if (!one) one = std::make_unique<Data>(keys, differences);
   return *one;

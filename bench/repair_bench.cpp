@@ -18,7 +18,6 @@
 #include <functional>
 #include <iterator>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -27,6 +26,7 @@
 #include "model/check.hpp"
 #include "model/message.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/coordinator/messages.hpp"
 #include "protocols/reconcile/backlog.hpp"
 #include "protocols/reconcile/digest_list.hpp"
@@ -358,7 +358,7 @@ void follow_log(Pair& pair, Wire& wire) {
     request = wire.carry(request);
     DeltaReply reply{.head = request.head, .reached = request.since, .until = until};
     ChunkRoom room(request.chunk_bytes);
-    std::set<Key> keys;
+    TreeSet<Key> keys;
     reply.reached.offset = pair.backlog.read(request.since.offset, until, [&](const Key& key) {
       if (keys.insert(key).second) room.add(pair.there.get(key).value());
       return !room.full();

@@ -8,15 +8,15 @@
 // other rows, its time includes the simulator and the store's log, but not the replay of that log.
 #include <benchmark/benchmark.h>
 
-#include <algorithm>
 #include <array>
 #include <chrono>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
@@ -128,7 +128,7 @@ Meter simulate(const std::string& strategy, std::int64_t keys, NodeId follower, 
 
 // In the order of kMissed.
 const std::vector<Cost>& costs_of(const std::string& strategy, std::int64_t keys) {
-  static std::map<std::string, std::vector<Cost>> known;
+  static TreeMap<std::string, std::vector<Cost>> known;
   std::vector<Cost>& costs = known[strategy + "/" + std::to_string(keys)];
   if (!costs.empty()) return costs;
   const NodeId follower(simulate(strategy, 1, NodeId(3), false).has_led ? 2 : 3);
@@ -140,7 +140,7 @@ const std::vector<Cost>& costs_of(const std::string& strategy, std::int64_t keys
 
 void measure(benchmark::State& state, const std::string& strategy) {
   if (Replications::find(strategy) == nullptr) return state.SkipWithError("no such strategy");
-  const auto outage = std::find(kMissed.begin(), kMissed.end(), state.range(1)) - kMissed.begin();
+  const auto outage = algo::find(kMissed, state.range(1)) - kMissed.begin();
   const Cost& cost = costs_of(strategy, state.range(0)).at(static_cast<std::size_t>(outage));
   for ([[maybe_unused]] auto _ : state) state.SetIterationTime(cost.seconds);
   state.counters["bytes"] = static_cast<double>(cost.bytes);

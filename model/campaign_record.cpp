@@ -1,7 +1,6 @@
 #include "model/campaign_record.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/run_record.hpp"
 
@@ -79,7 +78,7 @@ bool stays_undecided(const ReplayedFailure& saved) {
 bool is_undecided(const CampaignRecord& record) {
   return record.unknown != 0 || !record.undecided.empty() ||
          record.checkup.count(CheckupResult::Outcome::unknown) != 0 ||
-         std::ranges::any_of(record.replayed, stays_undecided);
+         algo::any_of(record.replayed, stays_undecided);
 }
 
 bool is_accepted_check(const RequestOutcome& request) {
@@ -91,7 +90,7 @@ std::vector<std::string> checked_only_before_faults(const CampaignRecord& record
   const VerdictScope& scope = record.scope;
   std::vector<std::string> out;
   if (scope.faulted_runs == 0 ||
-      std::ranges::count(scope.requests.outcomes, RequestKind::fault, &RequestOutcome::kind) == 0)
+      algo::count(scope.requests.outcomes, RequestKind::fault, &RequestOutcome::kind) == 0)
     return out;
   for (const std::string& name : record.main_checks) {
     const RequestOutcome* const request = scope.requests.find(RequestKind::invariant, name);
@@ -103,10 +102,9 @@ std::vector<std::string> checked_only_before_faults(const CampaignRecord& record
 }
 
 bool found_failure(const CampaignRecord& record) {
-  const bool still =
-      std::any_of(record.replayed.begin(), record.replayed.end(), [](const ReplayedFailure& each) {
-        return each.outcome != ReplayedFailure::Outcome::mended && !stays_undecided(each);
-      });
+  const bool still = algo::any_of(record.replayed, [](const ReplayedFailure& each) {
+    return each.outcome != ReplayedFailure::Outcome::mended && !stays_undecided(each);
+  });
   return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still ||
          record.checkup.count(CheckupResult::Outcome::fail) != 0;
 }
@@ -132,8 +130,8 @@ SearchConclusion conclusion_of(const CampaignRecord& record) {
   search.first_vacuous = record.first_vacuous;
   search.has_checked =
       record.scope.counted_runs == 0 ||
-      std::ranges::any_of(record.scope.requests.outcomes, is_accepted_check) ||
-      std::ranges::any_of(record.judged, [](const auto& each) { return each.second != 0; });
+      algo::any_of(record.scope.requests.outcomes, is_accepted_check) ||
+      algo::any_of(record.judged, [](const auto& each) { return each.second != 0; });
   search.never_served = never_served(record.served);
   search.only_before_faults = join(checked_only_before_faults(record));
   search.is_nemesis_idle = record.is_nemesis_idle;

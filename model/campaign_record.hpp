@@ -3,15 +3,15 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
+#include "model/algo.hpp"
 #include "model/records/feature_coverage.hpp"
 #include "model/records/reported_cause.hpp"
 #include "model/records/search_verdict.hpp"
 #include "model/scope.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -149,11 +149,10 @@ struct CheckupRecord {
   double seconds = 0;                      // real time
 
   [[nodiscard]] std::uint64_t count(CheckupResult::Outcome outcome) const {
-    return static_cast<std::uint64_t>(
-        std::ranges::count(incidents, outcome, &CheckupResult::outcome));
+    return static_cast<std::uint64_t>(algo::count(incidents, outcome, &CheckupResult::outcome));
   }
   [[nodiscard]] std::uint64_t ran() const {
-    return static_cast<std::uint64_t>(std::ranges::count_if(incidents, &CheckupResult::has_run));
+    return static_cast<std::uint64_t>(algo::count_if(incidents, &CheckupResult::has_run));
   }
 };
 
@@ -183,28 +182,28 @@ struct CampaignRecord {
   std::uint64_t skipped = 0;   // seeds between those that were run: their chunks never came
   std::string project_commit;  // of what is searched; may be empty
   // By slug, for the failures that earlier campaigns knew.
-  std::map<std::string, FailureHistory> history;
-  std::map<std::string, std::uint64_t> judged;    // by invariant, over all seeds
-  std::map<std::string, std::string> unjudged;    // what the first seed that gave it nothing lacked
-  std::map<std::string, std::uint64_t> injected;  // by fault, over all seeds
+  TreeMap<std::string, FailureHistory> history;
+  TreeMap<std::string, std::uint64_t> judged;    // by invariant, over all seeds
+  TreeMap<std::string, std::string> unjudged;    // what the first seed that gave it nothing lacked
+  TreeMap<std::string, std::uint64_t> injected;  // by fault, over all seeds
   // By fault and by the phase of the cluster in which it struck (`steady`, `electing`, ...).
-  std::map<std::string, std::map<std::string, std::uint64_t>> injected_in;
+  TreeMap<std::string, TreeMap<std::string, std::uint64_t>> injected_in;
   // Strikes by fault and by the phase that a victim was in (`consensus: just voted`), never 0;
   // seeds in which a node entered a phase; seeds that ran a mutant, by mutation.
-  std::map<std::string, std::map<std::string, std::uint64_t>> struck_in{};
-  std::map<std::string, std::uint64_t> phases_entered{};
-  std::map<std::string, std::uint64_t> mutations{};
+  TreeMap<std::string, TreeMap<std::string, std::uint64_t>> struck_in{};
+  TreeMap<std::string, std::uint64_t> phases_entered{};
+  TreeMap<std::string, std::uint64_t> mutations{};
   // Seeds that came through a phase of a protocol (`read during a repair`), and in which a message
   // of a kind was sent.
-  std::map<std::string, std::uint64_t> reached;
-  std::map<std::string, std::uint64_t> messages_sent;
+  TreeMap<std::string, std::uint64_t> reached;
+  TreeMap<std::string, std::uint64_t> messages_sent;
   std::vector<Unreached> unreached;    // empty, too, when it was stopped: more seeds might have
   std::vector<std::uint64_t> failing;  // seeds of the range that failed, in order
   std::vector<PlantedBug> planted;     // of a hunt
   std::vector<PlantedBug> searches{};  // of a hunt: each bug by each way of searching
   // Those of RunRecord, over all seeds.
-  std::map<std::string, std::uint64_t> served{};
-  std::map<std::string, std::uint64_t> missed{};
+  TreeMap<std::string, std::uint64_t> served{};
+  TreeMap<std::string, std::uint64_t> missed{};
   std::vector<std::string> warnings{};  // of runs: the first of each kind, after `seed N: `
   bool interrupted = false;             // by a signal
   VerdictScope scope{};
@@ -213,7 +212,7 @@ struct CampaignRecord {
   bool is_nemesis_idle = false;  // the scenario has a nemesis, and it injected no fault in any seed
   FeatureCoverage features{};
   std::vector<FailureGroup> undecided{};  // like `groups`, for the seeds that are UNKNOWN
-  std::set<std::string> main_checks{};    // the main guarantees and workload checkers in `scope`
+  TreeSet<std::string> main_checks{};     // the main guarantees and workload checkers in `scope`
   std::string first_vacuous{};            // as in SearchFindings
   bool is_regression = false;  // It ran a file with its expectations, as `rejoin run` would.
   // The incidents that ran count in `scope`, `events` and the totals of checks, faults and served

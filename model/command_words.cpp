@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/system.hpp"
 #include "model/text/pattern.hpp"
@@ -18,9 +19,8 @@ using Filled = tl::expected<std::string, std::string>;
 constexpr std::size_t kNowhere = std::string_view::npos;
 
 bool is_name(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, [](char c) {
-    return (c >= 'a' && c <= 'z') || c == '_' || c == '-';
-  });
+  return !text.empty() &&
+         algo::all_of(text, [](char c) { return (c >= 'a' && c <= 'z') || c == '_' || c == '-'; });
 }
 
 PlaceholderScope strict_if(bool is_strict, PlaceholderScope scope) {
@@ -127,7 +127,7 @@ Filled value_of(std::string_view whole, const PlaceholderScope& scope) {
     return tl::unexpected('{' + std::string(whole) +
                           "} has no value: name the file that defines it, as in `dotenv: .env`");
   }
-  if (!std::ranges::all_of(port, is_digit)) {
+  if (!algo::all_of(port, is_digit)) {
     return tl::unexpected("{" + std::string(whole) + "} needs a port as a number");
   }
   if (scope.is_strict && !port.empty()) {
@@ -260,7 +260,7 @@ tl::expected<std::vector<std::string>, std::string> command_words(std::string_vi
   std::vector<std::string> out;
   for (const std::string& word : *words) {
     const auto& settings = scope.system.settings;
-    const auto setting = std::ranges::find_if(
+    const auto setting = algo::find_if(
         settings, [&word](const auto& each) { return word == '{' + each.first + '}'; });
     std::vector<std::string> parts = {word};
     if (setting != settings.end())
@@ -307,8 +307,7 @@ std::string command_text(std::vector<std::string> words) {
 bool is_assignment(std::string_view word) {
   const std::size_t equals = word.find('=');
   return equals != 0 && equals != std::string_view::npos && !is_digit(word.front()) &&
-         std::ranges::all_of(word.substr(0, equals),
-                             [](char c) { return is_alnum(c) || c == '_'; });
+         algo::all_of(word.substr(0, equals), [](char c) { return is_alnum(c) || c == '_'; });
 }
 
 std::string problem_of_words(std::string_view command, const SystemOptions& system) {
@@ -321,7 +320,7 @@ std::string problem_of_pattern(std::string_view pattern, const SystemOptions& sy
   const std::vector<NodeId> nodes = {NodeId(1), NodeId(2)};
   const auto filled = fill_in(pattern, {nodes.front(), nodes, system}, true);
   if (!filled) return filled.error() + "; `{{name}}` stands for `{name}` itself";
-  if (std::ranges::count(split_pattern(*filled), std::vector<std::string>(1)) == 0) return {};
+  if (algo::count(split_pattern(*filled), std::vector<std::string>(1)) == 0) return {};
   return "the pattern has an empty alternative, which matches everything; `\\|` stands for `|` "
          "itself";
 }
@@ -329,7 +328,7 @@ std::string problem_of_pattern(std::string_view pattern, const SystemOptions& sy
 bool is_builtin_placeholder(std::string_view name) {
   constexpr std::string_view kNames[] = {"address", "data",   "index", "node",
                                          "number",  "others", "peers", "role"};
-  return std::ranges::count(kNames, name) != 0;
+  return algo::count(kNames, name) != 0;
 }
 
 }  // namespace rejoin

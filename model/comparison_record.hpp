@@ -11,7 +11,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +21,7 @@
 #include "model/records/recommendation.hpp"
 #include "model/release.hpp"
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -106,7 +106,7 @@ struct ComparedRun {
   std::string digest;                   // 32 hex digits; empty when it died
   std::vector<BrokenInvariant> broken;  // by name
   // Of a whole run. Without a value: there is none, as when it never converged.
-  std::map<std::string, std::optional<std::int64_t>> metrics;
+  TreeMap<std::string, std::optional<std::int64_t>> metrics;
   std::vector<StepLag> lags;           // in the order in which the steps fired
   StaleCurve staleness;                // of a whole run
   Duration length{};                   // in virtual time
@@ -117,12 +117,12 @@ struct ComparedRun {
   // Only of a run that disqualifies its candidate: the invariant, and the cause as `run` gives it.
   std::string explained{};
   std::string why{};
-  std::vector<CitedSetting> cited_settings{};      // by that cause
-  std::map<std::string, TimeSplit> time_splits{};  // by metric; see also `worst_phase`
+  std::vector<CitedSetting> cited_settings{};     // by that cause
+  TreeMap<std::string, TimeSplit> time_splits{};  // by metric; see also `worst_phase`
   std::int64_t dropped_hints = 0;
   bool has_collected_tombstones = false;
   RequestLedger requests{};
-  std::map<std::string, WorstPhase> worst_phase{};  // by metric; only those of the goal
+  TreeMap<std::string, WorstPhase> worst_phase{};  // by metric; only those of the goal
   HazardRun hazard{};
   std::int64_t rate_percent = 100;  // that its slowest workload reached, if one missed its `rate`
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
@@ -199,8 +199,8 @@ struct ComparisonRecord {
   std::vector<Threshold> thresholds;
   Goal goal;
   std::string settings;  // the scenario as YAML, before strategies and varied values apply
-  std::map<std::string, std::string> help;  // of every metric, a line
-  std::vector<std::string> metrics;         // to be shown; empty: those that matter here
+  TreeMap<std::string, std::string> help;  // of every metric, a line
+  std::vector<std::string> metrics;        // to be shown; empty: those that matter here
   std::optional<ComparisonBaseline> baseline{};
   std::vector<std::string> flags;  // of each strategy, that every run of it has: ` --set a=b`
   std::string all_flags;           // that the comparison was given: ` --set a=b`; may be empty
@@ -228,7 +228,7 @@ struct ComparisonRecord {
   // If there is a question, these describe the mechanisms of each strategy and the steps of each
   // incident.
   std::vector<std::vector<std::string>> strategy_words{};
-  std::map<std::string, std::vector<std::string>> incident_words{};
+  TreeMap<std::string, std::vector<std::string>> incident_words{};
 };
 
 }  // namespace rejoin

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +11,7 @@
 #include "model/ids.hpp"
 #include "model/requests.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -61,10 +61,10 @@ struct Container {
   std::vector<std::string> env_files{};
   std::string hostname{};
   std::vector<std::string> aliases{};
-  std::map<std::string, ConfigFile> files{};     // by their path on the node
-  std::map<std::string, std::string> mounts{};   // read-only paths of the host, likewise
-  std::map<std::string, std::string> volumes{};  // what each starts with, likewise
-  std::map<NodeId, StartCondition> start_after{};
+  TreeMap<std::string, ConfigFile> files{};     // by their path on the node
+  TreeMap<std::string, std::string> mounts{};   // read-only paths of the host, likewise
+  TreeMap<std::string, std::string> volumes{};  // what each starts with, likewise
+  TreeMap<NodeId, StartCondition> start_after{};
   std::string healthy{};  // a command
   std::optional<RestartPolicy> restart{};
   friend bool operator==(const Container&, const Container&) = default;
@@ -75,21 +75,21 @@ struct NodeVariant {
   Container container{};
   std::string command{};
   std::string environment{};
-  std::map<std::string, std::string> settings{};
-  std::string address{};                           // IPv4, besides its usual one
-  std::map<std::uint16_t, std::uint16_t> ports{};  // its own, by those that requests name
+  TreeMap<std::string, std::string> settings{};
+  std::string address{};                          // IPv4, besides its usual one
+  TreeMap<std::uint16_t, std::uint16_t> ports{};  // its own, by those that requests name
   friend bool operator==(const NodeVariant&, const NodeVariant&) = default;
 };
 
 struct Deployment {
   Container container{};
-  std::map<std::string, std::string> processes{};  // commands, by name
-  std::vector<std::string> first_start{};          // commands, once for each empty disk
+  TreeMap<std::string, std::string> processes{};  // commands, by name
+  std::vector<std::string> first_start{};         // commands, once for each empty disk
   LeaderProbe leader{};
-  std::string driver{};      // the command of each client's machine
-  std::string dotenv{};      // the file with the values of {env:NAME}
-  bool is_one_shot = false;  // its program runs to its end once, before the timeline
-  std::map<NodeId, NodeVariant> per_node{};  // of every node of the role, or empty
+  std::string driver{};                     // the command of each client's machine
+  std::string dotenv{};                     // the file with the values of {env:NAME}
+  bool is_one_shot = false;                 // its program runs to its end once, before the timeline
+  TreeMap<NodeId, NodeVariant> per_node{};  // of every node of the role, or empty
   friend bool operator==(const Deployment&, const Deployment&) = default;
 
   // Empty if the nodes do not differ.

@@ -3,15 +3,16 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
+
 namespace rejoin {
 
 struct Diagnosis {
-  using Fields = std::map<std::string, std::string>;
+  using Fields = TreeMap<std::string, std::string>;
 
   std::string code{};  // in lower case with hyphens
   std::string says{};

@@ -209,6 +209,12 @@ std::string_view to_name(WriteCause cause) {
 
 }  // namespace fact
 
+Fact::Fact(const Fact& other) = default;
+Fact::Fact(Fact&& other) noexcept = default;
+Fact& Fact::operator=(const Fact& other) = default;
+Fact& Fact::operator=(Fact&& other) noexcept = default;
+Fact::~Fact() = default;
+
 std::array<Fact, 2> warning_facts(const DeclaredDiagnosis& warning, logged::Meaning meaning) {
   return {fact::Logged{std::string(kWarningLine) + warning.says, std::move(meaning)},
           fact::Warned{warning.code, warning.says, warning.fields}};

@@ -491,7 +491,7 @@ struct Asserted {
 
 }  // namespace fact
 
-using Fact = std::variant<
+using FactVariant = std::variant<
     fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
     fact::FaultInjected, fact::FaultEnded, fact::StorageCorrupt, fact::SyncRequested,
     fact::SyncCompleted, fact::MessageRejected, fact::BecameLeader, fact::LostLeadership,
@@ -511,6 +511,29 @@ using Fact = std::variant<
     fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed, fact::Waiting,
     fact::ContextRequested, fact::CatchUpTargetSet, fact::PreVoteStarted, fact::RequestExpired,
     fact::RepairSent, fact::Warned, fact::ReplicasRead, fact::RepairClaimTested>;
+
+// Use it as a std::variant. It is a class so that only facts.cpp compiles its copies and moves,
+// which takes seconds for this many alternatives.
+class Fact : public FactVariant {
+ public:
+  using FactVariant::FactVariant;
+  Fact() = default;
+  Fact(const Fact& other);
+  Fact(Fact&& other) noexcept;
+  Fact& operator=(const Fact& other);
+  Fact& operator=(Fact&& other) noexcept;
+  ~Fact();
+};
+
+}  // namespace rejoin
+
+template <>
+struct std::variant_size<rejoin::Fact> : std::variant_size<rejoin::FactVariant> {};
+template <std::size_t I>
+struct std::variant_alternative<I, rejoin::Fact>
+    : std::variant_alternative<I, rejoin::FactVariant> {};
+
+namespace rejoin {
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>

@@ -9,6 +9,13 @@
 #define REJOIN_INLINE
 #endif
 
+// Inlines everything that a hot function calls. That takes the compiler too long for a quick build.
+#ifdef REJOIN_COLD
+#define REJOIN_FLATTEN
+#else
+#define REJOIN_FLATTEN [[gnu::flatten]]
+#endif
+
 #define REJOIN_PARENS ()
 #define REJOIN_EXPAND(...) REJOIN_EXPAND3(REJOIN_EXPAND3(REJOIN_EXPAND3(__VA_ARGS__)))
 #define REJOIN_EXPAND3(...) REJOIN_EXPAND2(REJOIN_EXPAND2(REJOIN_EXPAND2(__VA_ARGS__)))

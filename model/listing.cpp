@@ -4,6 +4,8 @@
 #include <charconv>
 #include <span>
 
+#include "model/algo.hpp"
+
 namespace rejoin {
 
 namespace {
@@ -50,7 +52,7 @@ std::string name_ranges(const std::vector<std::string>& names, std::size_t shown
     if (a.stem != b.stem) return a.stem < b.stem;
     return a.number < b.number;
   };
-  if (!std::ranges::is_sorted(all, is_before)) std::ranges::stable_sort(all, is_before);
+  if (!std::ranges::is_sorted(all, is_before)) algo::stable_sort(all, is_before);
   const auto text = [](const NumberedName& name) {
     return std::string(name.stem) + (name.numbered ? std::to_string(name.number) : "");
   };

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 #include "model/utf8.hpp"
 
@@ -91,9 +92,8 @@ std::optional<Lookalike> find_lookalike(std::string_view text) {
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t bytes = std::max<std::size_t>(utf8_length(text.substr(at)), 1);
     const char32_t code = code_point(text.substr(at, bytes));
-    const auto range = std::find_if(kRanges.begin(), kRanges.end(), [code](const Range& each) {
-      return each.first <= code && code <= each.last;
-    });
+    const auto range = algo::find_if(
+        kRanges, [code](const Range& each) { return each.first <= code && code <= each.last; });
     // A byte of no sequence is nothing that looks like anything.
     if (range != kRanges.end() && bytes > 1) {
       Lookalike out{.at = at,

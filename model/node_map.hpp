@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/ids.hpp"
 
@@ -63,15 +64,11 @@ class NodeMap {
   Value& operator[](NodeId node) {
     const auto at = place_of(items_, &Item::first, node);
     if (at != items_.end() && at->first == node) return at->second;
-    return try_emplace(at, node)->second;
-  }
-  // `node` is absent, and belongs at `place`.
-  auto try_emplace(typename std::vector<Item>::iterator place, NodeId node) {
-    return items_.emplace(place, node, Value{});
+    return items_.emplace(at, node, Value{})->second;
   }
   template <class Predicate>
   void erase_if(Predicate predicate) {
-    std::erase_if(items_, predicate);
+    algo::erase_if(items_, predicate);
   }
   void erase(NodeId node) {
     erase_if([node](const Item& item) { return item.first == node; });

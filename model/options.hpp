@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +17,7 @@
 #include "model/requests.hpp"
 #include "model/sharding.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -252,10 +252,10 @@ struct ClientOptions {
 struct SystemOptions {
   std::string name{};
   Params params{};  // complete
-  std::map<std::string, std::string> settings{};
-  std::string role{};                                  // of this node; empty without roles
-  std::map<std::string, std::vector<NodeId>> roles{};  // the initial members of each
-  Deployment deployment{};                             // of unmodified programs
+  TreeMap<std::string, std::string> settings{};
+  std::string role{};                                 // of this node; empty without roles
+  TreeMap<std::string, std::vector<NodeId>> roles{};  // the initial members of each
+  Deployment deployment{};                            // of unmodified programs
   Sharding sharding{};
   Requests requests{};          // of unmodified programs
   std::vector<NodeId> peers{};  // If a run sets them, they are `{peers}` in place of all nodes.

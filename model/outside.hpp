@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -17,8 +18,8 @@ inline void add_setting(Params& params, const std::string& name, const std::stri
   params.set(std::string(kSettingPrefix) + name, name + "=" + value);
 }
 
-[[nodiscard]] inline std::map<std::string, std::string> settings_in(const Params& params) {
-  std::map<std::string, std::string> out;
+[[nodiscard]] inline TreeMap<std::string, std::string> settings_in(const Params& params) {
+  TreeMap<std::string, std::string> out;
   for (const auto& [name, value] : params.all()) {
     const auto* const text = std::get_if<std::string>(&value);
     const std::size_t size = name.size() - kSettingPrefix.size();

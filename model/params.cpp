@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/lookalikes.hpp"
 #include "model/options.hpp"
@@ -180,7 +181,7 @@ tl::expected<Selectors, std::string> parse_hosts(const std::vector<std::string>&
   for (const std::string& name : names) {
     const auto selector = parse_selector(name);
     if (!selector) return Error(selector.error());
-    if (std::find(out.begin(), out.end(), *selector) != out.end()) {
+    if (algo::find(out, *selector) != out.end()) {
       return Error("each host once, not " + name + " twice");
     }
     out.push_back(*selector);
@@ -255,7 +256,7 @@ tl::expected<ParamValue, std::string> parse_sets(
     auto hosts = parse_hosts(names);
     if (!hosts) return Error(hosts.error());
     for (const Selector& host : *hosts) {
-      if (std::find(seen.begin(), seen.end(), host) != seen.end()) {
+      if (algo::find(seen, host) != seen.end()) {
         return Error("each host in one set, not " + to_text(host) + " in two");
       }
       seen.push_back(host);
@@ -328,6 +329,14 @@ std::string_view to_name(ParamType type) {
   }
   return "?";
 }
+
+Params::Params(const Params& other) = default;
+Params::Params(Params&& other) noexcept = default;
+Params& Params::operator=(const Params& other) = default;
+Params& Params::operator=(Params&& other) noexcept = default;
+Params::~Params() = default;
+
+bool Params::operator==(const Params& other) const = default;
 
 void Params::set(std::string_view name, ParamValue value) {
   values_.insert_or_assign(normal_name(name), std::move(value));

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -15,6 +14,7 @@
 #include "model/random.hpp"
 #include "model/selector.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -102,20 +102,26 @@ using ParamValue =
 // Values by name, complete: every declared parameter is present.
 class Params {
  public:
+  // These are not inline, because each would compile the members of ParamValue again.
+  Params() = default;
+  Params(const Params& other);
+  Params(Params&& other) noexcept;
+  Params& operator=(const Params& other);
+  Params& operator=(Params&& other) noexcept;
+  ~Params();
+
   template <class T>
   [[nodiscard]] const T& get(std::string_view name) const {
     return std::get<T>(at(name));
   }
   void set(std::string_view name, ParamValue value);
   [[nodiscard]] bool has(std::string_view name) const;
-  [[nodiscard]] const std::map<std::string, ParamValue, std::less<>>& all() const {
-    return values_;
-  }
-  friend bool operator==(const Params&, const Params&) = default;
+  [[nodiscard]] const TreeMap<std::string, ParamValue>& all() const { return values_; }
+  bool operator==(const Params& other) const;
 
  private:
   [[nodiscard]] const ParamValue& at(std::string_view name) const;
-  std::map<std::string, ParamValue, std::less<>> values_;
+  TreeMap<std::string, ParamValue> values_;
 };
 
 // What a file gave for one parameter: a scalar, a list, or a list of lists. (A distribution is a

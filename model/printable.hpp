@@ -8,7 +8,7 @@
 // 1. Escaping twice equals escaping once, so every layer of output may do it.
 // 2. Text without control characters is unchanged. In particular, backslashes are not doubled.
 //
-// Not here: the markup of a format (reports/markup.hpp).
+// Not here: the markup of a format (reports/export/markup.hpp).
 #pragma once
 
 #include <string>

@@ -3,11 +3,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/campaign_record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -37,7 +37,7 @@ struct PastFailure {
   std::string file{};  // the smallest; empty: none is saved
   FailureHistory history{};
   // By campaign in which it failed: how many seeds did. 0: only its saved file did.
-  std::map<std::uint64_t, std::uint64_t> seeds{};
+  TreeMap<std::uint64_t, std::uint64_t> seeds{};
   bool is_undecided = false;  // its verdict is UNKNOWN
 };
 

@@ -1,6 +1,6 @@
 #include "model/record.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 
 namespace rejoin {
 
@@ -42,8 +42,7 @@ std::vector<RequestId> origins_of(const Record& record) {
 bool is_deleted(const Record& record) {
   if (!record.deleted) return false;
   return record.causality == nullptr ||
-         std::all_of(record.causality->others.begin(), record.causality->others.end(),
-                     [](const Sibling& other) { return other.deleted; });
+         algo::all_of(record.causality->others, [](const Sibling& other) { return other.deleted; });
 }
 
 }  // namespace rejoin

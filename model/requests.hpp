@@ -1,14 +1,15 @@
 // How clients ask an unmodified program, and how they read its replies. One description serves
 // plain operations, direct reads, probes and the functions of models, over every protocol.
 //
-// Not here: what the texts mean (sim/hosting/real/requests).
+// Not here: what the texts mean (sim/servers/clients/requests).
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -17,12 +18,12 @@ enum class ValueEncoding : std::uint8_t { automatic, plain, base64, hex, json };
 
 // At most one of `request` and `command` is set.
 struct RequestSpec {
-  std::string request{};                         // `GET :8080/kv/{key}`
-  std::string command{};                         // `./client get {key}`
-  std::string input{};                           // the standard input of `command`
-  std::map<std::string, std::string> headers{};  // `none` removes a common one
-  bool uses_tls = true;                          // if the system has `tls`
-  std::string output{};                          // where the reply has its value
+  std::string request{};                        // `GET :8080/kv/{key}`
+  std::string command{};                        // `./client get {key}`
+  std::string input{};                          // the standard input of `command`
+  TreeMap<std::string, std::string> headers{};  // `none` removes a common one
+  bool uses_tls = true;                         // if the system has `tls`
+  std::string output{};                         // where the reply has its value
   ValueEncoding encoding = ValueEncoding::automatic;
   // Conditions, such as `404` or `/error != null`.
   std::vector<std::string> null_if{};
@@ -63,7 +64,7 @@ struct Requests {
   RequestSpec direct_read{};
   RequestSpec write{};
   RequestSpec remove{};
-  std::map<std::string, RequestSpec> functions{};  // by their names as written
+  TreeMap<std::string, RequestSpec> functions{};  // by their names as written
   std::optional<TlsSettings> tls{};
   std::optional<S3Settings> s3{};
   std::vector<std::string> proto{};  // .proto files and import directories; empty: reflection

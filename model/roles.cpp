@@ -1,7 +1,6 @@
 #include "model/roles.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/system.hpp"
 
 namespace rejoin {
@@ -99,7 +98,7 @@ std::vector<NodeId> lasting_nodes(const ClusterOptions& cluster) {
 bool is_initial_member(const ClusterOptions& cluster, NodeId node) {
   const Role* const role = role_of(cluster, node);
   if (role == nullptr) return cluster.founders == 0 || node.value <= cluster.founders;
-  return std::ranges::count(role->system.roles.at(role->name), node) != 0;
+  return algo::count(role->system.roles.at(role->name), node) != 0;
 }
 
 std::string main_program(const SystemOptions& system) {
@@ -112,7 +111,7 @@ std::string main_program(const SystemOptions& system) {
 }
 
 bool has_leader_probe(const ClusterOptions& cluster) {
-  return std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
+  return algo::any_of(systems_in(cluster), [](const SystemOptions* system) {
     return !system->deployment.leader.empty();
   });
 }
@@ -121,7 +120,7 @@ bool has_followers(const ClusterOptions& cluster, const Role& role) {
   const auto elects = [](const Role& each) {
     return each.holds_data && !each.system.deployment.leader.empty();
   };
-  return std::ranges::any_of(cluster.roles, elects) ? elects(role) : role.holds_data;
+  return algo::any_of(cluster.roles, elects) ? elects(role) : role.holds_data;
 }
 
 bool has_setup_phase(const ClusterOptions& cluster) {
@@ -135,15 +134,14 @@ bool hides_spares(const ClusterOptions& cluster) {
 }
 
 bool claims_repairs(const ClusterOptions& cluster) {
-  return std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
+  return algo::any_of(systems_in(cluster), [](const SystemOptions* system) {
     return !system->sharding.repaired.empty();
   });
 }
 
 bool lists_owners(const ClusterOptions& cluster) {
-  return std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
-    return !system->sharding.owners.empty();
-  });
+  return algo::any_of(systems_in(cluster),
+                      [](const SystemOptions* system) { return !system->sharding.owners.empty(); });
 }
 
 bool awaits_replicas(const Step& step) {
@@ -152,7 +150,7 @@ bool awaits_replicas(const Step& step) {
 }
 
 bool has_rounds(const Schedule& schedule) {
-  return std::ranges::any_of(schedule.timeline, awaits_replicas);
+  return algo::any_of(schedule.timeline, awaits_replicas);
 }
 
 bool runs_commands(const Schedule& schedule, ClientId client) {
@@ -164,13 +162,13 @@ bool runs_commands(const Schedule& schedule, ClientId client) {
   };
   const auto runs_there = [&selects](const action::Inject& step) {
     return step.params.has("command") && step.params.has("on") &&
-           std::ranges::any_of(step.params.get<Selectors>("on"), selects);
+           algo::any_of(step.params.get<Selectors>("on"), selects);
   };
   for (const Step& step : schedule.timeline) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     if (inject != nullptr && runs_there(*inject)) return true;
   }
-  return std::ranges::any_of(schedule.cluster.setup, runs_there);
+  return algo::any_of(schedule.cluster.setup, runs_there);
 }
 
 bool has_client_machines(const Schedule& schedule) {

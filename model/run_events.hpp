@@ -11,10 +11,8 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -25,6 +23,7 @@
 #include "model/message.hpp"
 #include "model/run_record.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -116,7 +115,7 @@ struct RunEvents {
   };
   struct Store {
     PartitionId partition;
-    std::map<NodeId, std::vector<Held>> replicas;
+    TreeMap<NodeId, std::vector<Held>> replicas;
     std::vector<HintEvent> hints{};  // in order of time
   };
   // A read that was stale, whoever asked.
@@ -167,13 +166,13 @@ struct RunEvents {
   std::vector<Message> messages;
   std::vector<FactRow> facts;
   std::vector<std::vector<NodeSpan>> spans;  // by node
-  std::map<Key, Store> stores;
-  std::map<RequestId, StaleRead> stale_reads;
+  TreeMap<Key, Store> stores;
+  TreeMap<RequestId, StaleRead> stale_reads;
   std::vector<Ghost> ghosts;
   Hidden hidden;
-  std::vector<Tenure> tenures;                              // in the order in which they began
-  std::vector<Cut> cuts;                                    // in order of time
-  std::set<std::pair<NodeId, MonotonicTime>> power_losses;  // the crashes of whole machines
+  std::vector<Tenure> tenures;                             // in the order in which they began
+  std::vector<Cut> cuts;                                   // in order of time
+  TreeSet<std::pair<NodeId, MonotonicTime>> power_losses;  // the crashes of whole machines
 };
 
 // Returns a value as pages and pictures show it: whole, unless it is long.

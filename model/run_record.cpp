@@ -1,8 +1,10 @@
 #include "model/run_record.hpp"
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -64,6 +66,13 @@ std::string_view to_name(NodeState state) {
   return "?";
 }
 
+RunRecord::RunRecord() = default;
+RunRecord::RunRecord(const RunRecord& other) = default;
+RunRecord::RunRecord(RunRecord&& other) noexcept = default;
+RunRecord& RunRecord::operator=(const RunRecord& other) = default;
+RunRecord& RunRecord::operator=(RunRecord&& other) noexcept = default;
+RunRecord::~RunRecord() = default;
+
 void RunRecord::decide(Verdict result, Diagnosis why) {
   verdict = result;
   reason = std::move(why);
@@ -92,13 +101,13 @@ void RunRecord::add_unmet(Diagnosis miss) {
 
 std::vector<Diagnosis> RunRecord::unmet() const {
   std::vector<Diagnosis> out = diagnoses;
-  std::erase_if(out, [](const Diagnosis& each) { return !each.is_unmet(); });
+  algo::erase_if(out, [](const Diagnosis& each) { return !each.is_unmet(); });
   return out;
 }
 
 std::vector<Diagnosis> RunRecord::warnings() const {
   std::vector<Diagnosis> out = diagnoses;
-  std::erase_if(out, [](const Diagnosis& each) { return each.is_unmet(); });
+  algo::erase_if(out, [](const Diagnosis& each) { return each.is_unmet(); });
   return out;
 }
 
@@ -107,7 +116,7 @@ std::string RunRecord::cause_of(const std::string& failure) const {
   return found == cause_details.end() ? "" : cause_text(found->second);
 }
 
-std::string never_served(const std::map<std::string, std::uint64_t>& served) {
+std::string never_served(const TreeMap<std::string, std::uint64_t>& served) {
   constexpr std::pair<const char*, const char*> kPlainKinds[] = {
       {"writes", "no write was acknowledged"},
       {"reads", "no read was answered"},

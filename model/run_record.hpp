@@ -4,7 +4,6 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +21,7 @@
 #include "model/records/evidence_item.hpp"
 #include "model/scope.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -55,7 +55,7 @@ struct Violation {
   // The way in which the invariant broke, such as `not-found`. Unlike `says`, it never changes.
   std::string code{};
   // The values that `says` mentions besides the node and the key, by stable names.
-  std::map<std::string, std::string> fields{};
+  TreeMap<std::string, std::string> fields{};
   Diagram diagram{};
   // Another guarantee. If that one is withdrawn, the system admits this violation too.
   std::string premise{};
@@ -155,6 +155,14 @@ struct LogLine {
 };
 
 struct RunRecord {
+  // These are not inline, because each would compile the members of some fifty containers again.
+  RunRecord();
+  RunRecord(const RunRecord& other);
+  RunRecord(RunRecord&& other) noexcept;
+  RunRecord& operator=(const RunRecord& other);
+  RunRecord& operator=(RunRecord&& other) noexcept;
+  ~RunRecord();
+
   std::string scenario;
   std::string file;
   std::string about;
@@ -182,23 +190,23 @@ struct RunRecord {
   std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
 
   std::vector<Violation> violations;
-  std::vector<std::string> unfired;               // labels of the steps that never fired
-  std::map<std::string, std::uint64_t> judged;    // by invariant
-  std::map<std::string, std::string> unjudged;    // why an invariant judged nothing, in a clause
-  std::map<std::string, std::uint64_t> injected;  // by fault: steps of it that touched something
-  std::vector<FaultRecord> faults;                // in the order in which they struck
+  std::vector<std::string> unfired;              // labels of the steps that never fired
+  TreeMap<std::string, std::uint64_t> judged;    // by invariant
+  TreeMap<std::string, std::string> unjudged;    // why an invariant judged nothing, in a clause
+  TreeMap<std::string, std::uint64_t> injected;  // by fault: steps of it that touched something
+  std::vector<FaultRecord> faults;               // in the order in which they struck
   std::vector<Transition> transitions;
   std::vector<ReadRecord> reads;   // of read steps, in order
   std::vector<Operation> history;  // every operation, in order of invocation
-  std::map<std::string, std::optional<std::int64_t>> metrics;
+  TreeMap<std::string, std::optional<std::int64_t>> metrics;
   StaleCurve staleness;
   std::vector<LogLine> log;     // the last of them, in order
   std::uint64_t log_lines = 0;  // how many there were
   // The `writes`, `reads`, finer kinds (sim/system/load_kinds.hpp) and functions of a model
   // that succeeded. 0 only if some failed, and no expectation or fault of the timeline explains
   // that.
-  std::map<std::string, std::uint64_t> served{};
-  std::map<std::string, std::uint64_t> missed{};  // by fault: steps of a nemesis that hit nobody
+  TreeMap<std::string, std::uint64_t> served{};
+  TreeMap<std::string, std::uint64_t> missed{};  // by fault: steps of a nemesis that hit nobody
   // The values of each measurement that the run was asked for, in their order.
   std::vector<std::vector<std::int64_t>> samples{};
   // On the first trial of a scenario with measurements: their statistics over all its trials.
@@ -235,7 +243,7 @@ struct RunRecord {
   [[nodiscard]] MonotonicTime timeline_time(MonotonicTime time) const;
 
   // The causes of violations by invariant, and of other failures by their sentence.
-  std::map<std::string, FailureCause> cause_details{};
+  TreeMap<std::string, FailureCause> cause_details{};
   // Returns the sentences for a key of `cause_details`, or nothing if there is no such key.
   [[nodiscard]] std::string cause_of(const std::string& failure) const;
   // The invariant for which a search saved the scenario file, if one did. Reports put it first.
@@ -253,6 +261,6 @@ struct RunRecord {
 }
 
 // `no write was acknowledged`, for each kind of RunRecord::served that is 0. Empty if none is.
-[[nodiscard]] std::string never_served(const std::map<std::string, std::uint64_t>& served);
+[[nodiscard]] std::string never_served(const TreeMap<std::string, std::uint64_t>& served);
 
 }  // namespace rejoin

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -22,6 +21,7 @@
 #include "model/preload.hpp"
 #include "model/records/requests.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -110,10 +110,10 @@ struct Operate {
   NodeId via;  // coordinator, or the node read directly; none: client's choice
   bool direct = false;
   std::uint32_t clients = 1;
-  Duration every{};                             // pause of a client between two of its operations
-  bool background = false;                      // the next step does not wait for it
-  std::optional<ResultKind> expect;             // of every operation of the step
-  std::map<std::string, std::string> settings;  // of configure: name to value
+  Duration every{};                            // pause of a client between two of its operations
+  bool background = false;                     // the next step does not wait for it
+  std::optional<ResultKind> expect;            // of every operation of the step
+  TreeMap<std::string, std::string> settings;  // of configure: name to value
   // By how much a counter is counted up or down; the element of a set. Empty: 1; named after the
   // request.
   Value value;
@@ -166,7 +166,7 @@ struct Workload {
   std::optional<std::uint64_t> operations;
   std::optional<Duration> lasts;
   std::uint32_t clients = 1;
-  std::map<OperationKind, Share> mix;  // together all of them; no configure
+  TreeMap<OperationKind, Share> mix;  // together all of them; no configure
   Popularity popularity;
   SizeRange value_size;             // of what is written, at least its name
   std::uint64_t elements = 8;       // of add and discard: element-1 to element-N
@@ -241,7 +241,7 @@ struct Expectation {
   // Any of them: the schedule was saved for what it showed (`found` of a file), and once that is
   // mended it may show nothing.
   bool nothing = false;
-  std::map<std::string, MetricBound> metrics;
+  TreeMap<std::string, MetricBound> metrics;
   // The timeline was varied, which may have taken away an event that a step waits for.
   bool is_varied = false;
 
@@ -290,8 +290,8 @@ struct ClusterOptions {
   std::uint32_t clients = 1;
   SystemOptions system{};  // with roles: that of the first one that serves
   // Each node's share of the data, relative to the others. Absent: 1. With 0 it stores none.
-  std::map<NodeId, std::uint32_t> capacities{};
-  std::map<NodeId, InitialLog> initial_logs{};
+  TreeMap<NodeId, std::uint32_t> capacities{};
+  TreeMap<NodeId, InitialLog> initial_logs{};
   std::vector<Role> roles{};
   std::vector<action::Inject> setup{};  // commands (the fault `run`), before the timeline
   // `cluster.replication` of an external system. With 0, every node has every key.
@@ -317,7 +317,7 @@ struct Schedule {
   std::vector<Step> timeline;
   std::vector<std::string> check;  // registered invariants, sorted
   // By invariant of `check`: of those that take parameters, complete. Absent: all defaults.
-  std::map<std::string, Params> check_params;
+  TreeMap<std::string, Params> check_params;
   Expectation expect;
   Limits limits;
   Preload preload{};

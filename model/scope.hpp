@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "model/fields.hpp"
 #include "model/records/requests.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -20,7 +20,7 @@ struct VerdictScope {
     friend bool operator==(const Gap&, const Gap&) = default;
     REJOIN_FIELDS(code, why, count, runs)
   };
-  using Gaps = std::map<std::string, Gap>;
+  using Gaps = TreeMap<std::string, Gap>;
 
   Gaps withdrawn{};  // by invariant: guarantees whose conditions failed
   Gaps undecided{};  // by invariant: checks without a result. A gap of the whole run is under its
@@ -32,7 +32,7 @@ struct VerdictScope {
 
   // By invariant: the number of runs that tested it, that did so after a fault had taken effect,
   // and that listed it in `check`.
-  using Runs = std::map<std::string, std::uint64_t>;
+  using Runs = TreeMap<std::string, std::uint64_t>;
   Runs checked{};
   Runs checked_after_fault{};
   Runs listed{};
@@ -43,7 +43,7 @@ struct VerdictScope {
   RequestLedger requests{};
 
   // By invariant: the longest time limit that it derived because the file states none.
-  std::map<std::string, std::uint64_t> bounds_ns{};
+  TreeMap<std::string, std::uint64_t> bounds_ns{};
 
   // By invariant: the number of runs that checked it only as an audit of the system's internals.
   Runs internal{};

@@ -28,6 +28,7 @@
 #include "model/records/program_facts.hpp"
 #include "model/registry.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -227,6 +228,10 @@ struct SystemSpec {
   Capabilities (*capabilities)(const SystemOptions& options) = nullptr;
   // For the search for values. None if the body is not one of its packets.
   std::optional<PacketInfo> (*inspect_packet)(std::string_view body) = nullptr;
+  // Why its runs on this host may differ from those on another. Empty: no reason is known.
+  const std::string& (*host_warning)() = nullptr;
+  // The texts of the .proto files at these paths and of their imports, by path. Empty on an error.
+  TreeMap<std::string, std::string> (*read_protos)(const std::vector<std::string>& paths) = nullptr;
 };
 
 using Systems = Registry<SystemSpec>;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
+
 namespace rejoin {
 
 namespace {
@@ -21,8 +23,8 @@ std::uint64_t VersionVector::of(const Actor& actor) const {
 }
 
 bool VersionVector::covers(const VersionVector& other) const {
-  return std::all_of(other.entries_.begin(), other.entries_.end(),
-                     [this](const Entry& entry) { return of(entry.actor) >= entry.counter; });
+  return algo::all_of(other.entries_,
+                      [this](const Entry& entry) { return of(entry.actor) >= entry.counter; });
 }
 
 bool VersionVector::well_formed() const {

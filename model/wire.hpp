@@ -98,9 +98,9 @@ template <class T>
 struct IsShared<Shared<T>> : std::true_type {};
 
 template <class T>
-struct IsVariant : std::false_type {};
-template <class... T>
-struct IsVariant<std::variant<T...>> : std::true_type {};
+    struct IsVariant : std::bool_constant < requires {
+  std::variant_size<T>::value;
+} > {};
 
 [[nodiscard]] constexpr std::uint64_t zigzag(std::int64_t v) {
   return (static_cast<std::uint64_t>(v) << 1U) ^ static_cast<std::uint64_t>(v >> 63);
@@ -429,7 +429,7 @@ class Reader {
         get(key);
         // Invariant 1: keys ascend strictly, as a map writes them.
         if (!value.empty() && !(std::prev(value.end())->first < key)) return fail();
-        get(value.try_emplace(value.end(), std::move(key))->second);
+        get(value[std::move(key)]);
       }
     } else {
       static_assert(IsVariant<T>::value, "this type does not say how it is decoded");

@@ -3,16 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "model/records/metrics.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 #include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
 
 std::string metric_words(const std::string& metric) {
-  static const std::map<std::string, std::string> kNames = {
+  static const TreeMap<std::string, std::string> kNames = {
       {"stale_copies_max", "most stale copies"},
       {"stale_ns", "time stale"},
       {"stale_key_ns", "total stale time"},

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
@@ -18,7 +18,7 @@ using Outcomes = std::vector<const RequestOutcome*>;
 
 // Presets and outages come first, because a brief list may be cut.
 std::vector<std::string> names_in_order(Outcomes requests) {
-  std::ranges::stable_sort(requests, {}, [](const RequestOutcome* each) {
+  algo::stable_sort(requests, {}, [](const RequestOutcome* each) {
     return std::pair(each->kind, !each->is_outage);
   });
   return texts_of(requests, [](const RequestOutcome* each) { return request_name(*each); });
@@ -29,7 +29,7 @@ std::string reason_text(const Omission& omission) {
 }
 
 // The requests that no run exercised, by whether another seed may, and by their reason.
-using Groups = std::map<std::pair<bool, std::string>, Outcomes>;
+using Groups = TreeMap<std::pair<bool, std::string>, Outcomes>;
 
 Groups groups_of(const RequestLedger& requests, const RequestFilter& is_selected) {
   Groups out;
@@ -108,7 +108,7 @@ std::vector<std::string> brief_omission_sentences(const VerdictScope& scope,
 
 std::vector<std::string> partial_omission_sentences(const RequestLedger& requests) {
   namespace words = request_words;
-  std::map<std::string, words::Outcomes> partly;
+  TreeMap<std::string, words::Outcomes> partly;
   for (const RequestOutcome& each : requests.outcomes) {
     for (const auto& [code, omission] : each.omissions) {
       if (omission.cause == Omission::Cause::settings && &omission != each.reason())

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 
@@ -66,7 +68,7 @@ std::string ScopeReport::checked() const {
 
 std::string ScopeReport::brief_checked() const {
   std::vector<std::string> names = names_checked(*this);
-  std::erase_if(names, [this](const std::string& name) { return scope.internal.contains(name); });
+  algo::erase_if(names, [this](const std::string& name) { return scope.internal.contains(name); });
   return names.empty() ? checked() : checked_sentence(*this, std::move(names));
 }
 
@@ -95,7 +97,7 @@ std::vector<std::string> ScopeReport::gaps(Detail detail) const {
     return std::ranges::find_first_of(names, checked) == names.end() ? "Not checked: "
                                                                      : "Not fully checked: ";
   };
-  std::map<std::string, std::vector<std::string>> by_reason;
+  TreeMap<std::string, std::vector<std::string>> by_reason;
   for (const auto& [name, gap] : scope.withdrawn) {
     by_reason[in_seeds(gap) + (gap.runs > 1 ? " (in the first, " : " (") + gap.why + ")."]
         .push_back(name);

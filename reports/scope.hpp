@@ -2,17 +2,17 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/scope.hpp"
+#include "model/tree_map.hpp"
 #include "reports/json.hpp"
 
 namespace rejoin::reports {
 
 struct ScopeReport {
-  const std::map<std::string, std::uint64_t>& judged;
+  const TreeMap<std::string, std::uint64_t>& judged;
   const VerdictScope& scope;
   std::uint64_t runs = 1;
   const char* unit = "seeds";

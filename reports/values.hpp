@@ -1,10 +1,13 @@
 // Values as every kind of file writes them.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "model/check.hpp"
 #include "model/time.hpp"
 
 namespace rejoin::reports {
@@ -18,6 +21,15 @@ namespace rejoin::reports {
 [[nodiscard]] std::optional<std::int64_t> metric_value(const auto& run, const std::string& name) {
   const auto found = run.metrics.find(name);
   return found == run.metrics.end() ? std::nullopt : found->second;
+}
+
+// Of values in ascending order, not empty: the smallest that at least `percent` (0..100) of them do
+// not exceed.
+[[nodiscard]] inline std::int64_t nearest_rank(const std::vector<std::int64_t>& sorted,
+                                               std::size_t percent) {
+  CHECK_THAT(percent <= 100 && !sorted.empty());
+  const std::size_t rank = (sorted.size() * percent + 99) / 100;
+  return sorted[std::max<std::size_t>(rank, 1) - 1];
 }
 
 // Of a run or a campaign: its system, or the sync strategy of the built-in node.

@@ -29,17 +29,15 @@ set_source_files_properties(support/machines.cpp support/test_main.cpp PROPERTIE
 rejoin_suite(data FOLDERS protocols/reconcile protocols/versions protocols/store protocols/client
     protocols/sync protocols/sync/hints protocols/sync/mechanisms protocols/replication
   LINK rejoin_protocols rejoin_model)
-rejoin_suite(consensus MERGE_INTO data FOLDERS model protocols/log protocols/raft protocols/membership
+rejoin_suite(consensus FOLDERS model protocols/log protocols/raft protocols/membership
     protocols/partitioning protocols/coordinator protocols/node protocols/assembly
   LINK rejoin_protocols rejoin_model)
-rejoin_suite(kernel FOLDERS sim/distributions sim/kernel sim/faults
-  LINK rejoin_faults rejoin_kernel rejoin_distributions rejoin_model)
-rejoin_suite(invariants MERGE_INTO kernel FOLDERS sim/invariants sim/invariants/checkers sim/invariants/reads
+rejoin_suite(kernel FOLDERS sim/distributions sim/kernel sim/faults LINK rejoin_kernel rejoin_model)
+rejoin_suite(invariants FOLDERS sim/history sim/history/workloads sim/invariants sim/invariants/checkers
     sim/invariants/checkers/audits sim/invariants/checkers/clients sim/invariants/checkers/cluster
-    sim/invariants/checkers/data sim/invariants/checkers/liveness sim/invariants/checkers/programs sim/invariants/checkers/raft
-  LINK rejoin_invariants rejoin_history rejoin_model)
-rejoin_suite(history MERGE_INTO kernel FOLDERS sim/history sim/history/workloads
-  LINK rejoin_history rejoin_model)
+    sim/invariants/checkers/data sim/invariants/checkers/liveness sim/invariants/checkers/programs
+    sim/invariants/checkers/raft sim/invariants/reads
+  LINK rejoin_invariants rejoin_checkers rejoin_model)
 
 # External systems: a library in C, and a program that makes nearly every system call.
 add_library(rejoin_test_system MODULE sim/hosting/system.c)
@@ -50,44 +48,41 @@ target_include_directories(rejoin_test_released PRIVATE sim/hosting/released)
 add_library(rejoin_test_lists MODULE sim/hosting/lists.c)
 target_include_directories(rejoin_test_lists PRIVATE ${PROJECT_SOURCE_DIR})
 rejoin_suite(run FOLDERS sim/system sim/run sim/run/recovery sim/hosting sim/hosting/trace sim/os
-    sim/os/image
-  LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
-  TARGETS rejoin_test_system rejoin_test_released rejoin_test_lists
-  EXTENDED_PACKAGES umoci skopeo)
+    sim/scenario e2e/parsers
+  LINK ${REJOIN_ALL}
+  TARGETS rejoin_test_system rejoin_test_released rejoin_test_lists)
 target_compile_definitions(run_test PRIVATE REJOIN_TEST_SYSTEM="$<TARGET_FILE:rejoin_test_system>"
   REJOIN_TEST_RELEASED="$<TARGET_FILE:rejoin_test_released>"
   REJOIN_TEST_LISTS="$<TARGET_FILE:rejoin_test_lists>")
-rejoin_suite(scenario MERGE_INTO run FOLDERS sim/scenario e2e/parsers
-  LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
-rejoin_suite(wire FOLDERS sim/wire LINK rejoin_wire rejoin_model)
+rejoin_suite(wire FOLDERS sim/servers/clients/wire LINK rejoin_wire rejoin_model)
 rejoin_suite(schema FOLDERS sim/scenario/schema TIER extended
-  LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
+  LINK ${REJOIN_ALL}
   PACKAGES libvalijson-dev)
 rejoin_suite(explore FOLDERS reports e2e/exponents sim/play sim/explore sim/explore/campaign
     sim/explore/compare sim/explore/enumerate sim/explore/explain sim/explore/fuzz sim/explore/shrink
-  LINK rejoin_play rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE}
+    oracles/metamorphic
+  LINK rejoin_play ${REJOIN_ALL}
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
-rejoin_suite(metamorphic MERGE_INTO explore FOLDERS oracles/metamorphic
-  LINK rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE})
-rejoin_suite(app MERGE_INTO explore FOLDERS sim/app sim/app/deployments sim/app/scaffold/requests
+rejoin_suite(app FOLDERS sim/app sim/init sim/init/deployments sim/init/requests
     sim/serve e2e/cli e2e/compare oracles/digests rules/manual
-  LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
+  LINK ${REJOIN_ALL}
   TARGETS rejoin rejoin_digest_table PACKAGES git
   EXTENDED_TARGETS rejoin-hunt EXTENDED_PACKAGES fish zsh groff-base mandoc)
 if(REJOIN_REAL)
   target_compile_definitions(rejoin_test_support INTERFACE REJOIN_REAL)
   find_package(Threads REQUIRED)
-  add_executable(rejoin_conform sim/hosting/real/conform.c)
+  add_executable(rejoin_conform sim/servers/host/conform.c)
   target_compile_options(rejoin_conform PRIVATE -O1 -Wall -Wextra)
   target_link_libraries(rejoin_conform PRIVATE Threads::Threads)
-  rejoin_suite(real MERGE_INTO run FOLDERS sim/hosting/real sim/linux
-    LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
-    TARGETS rejoin rejoin_conform)
+  rejoin_suite(servers FOLDERS sim/servers/host sim/servers/images sim/servers/linux
+    LINK ${REJOIN_SYSTEMS}
+    TARGETS rejoin rejoin_conform EXTENDED_PACKAGES umoci skopeo)
   target_compile_definitions(rejoin_test_support INTERFACE
     REJOIN_CONFORM="$<TARGET_FILE:rejoin_conform>")
 else()
-  rejoin_record_needs(unsupported sim/hosting/real default)
-  rejoin_record_needs(unsupported sim/linux default)
+  rejoin_suite(servers FOLDERS sim/servers/images LINK ${REJOIN_SYSTEMS} EXTENDED_PACKAGES umoci skopeo)
+  rejoin_record_needs(unsupported sim/servers/host default)
+  rejoin_record_needs(unsupported sim/servers/linux default)
 endif()
 rejoin_suite(tidy FOLDERS rules/tidy e2e/dev LINK rejoin_model)
 target_link_libraries(tidy_test PRIVATE ${re2})
@@ -98,7 +93,7 @@ rejoin_suite(scale FOLDERS e2e/scale TIER extended OWN_ALLOCATOR LINK ${REJOIN_C
 rejoin_suite(raft_hunt FOLDERS protocols/raft SUFFIX hunt TIER extended
   LINK rejoin_protocols_hunt rejoin_model)
 rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
-  LINK rejoin_scenario ${REJOIN_SIMULATOR} rejoin_protocols_hunt)
+  LINK rejoin_scenario ${REJOIN_CORE} rejoin_protocols_hunt)
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
@@ -241,7 +236,7 @@ add_executable(rejoin_histories EXCLUDE_FROM_ALL oracles/porcupine/histories.cpp
 target_compile_definitions(rejoin_histories PRIVATE REJOIN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_precompile_headers(rejoin_histories REUSE_FROM rejoin_precompiled)
 target_link_libraries(rejoin_histories PRIVATE nlohmann_json::nlohmann_json)
-rejoin_link(rejoin_histories rejoin_reports rejoin_scenario ${REJOIN_CORE})
+rejoin_link(rejoin_histories ${REJOIN_RUNNER} ${REJOIN_SEARCH})
 set_target_properties(rejoin_histories PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 rejoin_test("oracles/porcupine: agrees with `linearizable` on what the histories of runs are" TIER extended
   TARGETS rejoin_histories PACKAGES ${go}
@@ -444,11 +439,28 @@ rejoin_test("page: the reports in Firefox" TIER nightly
 # ---- The sources and the build -------------------------------------------------------------------
 rejoin_test("rules/headers: each compiles alone, and all compile together" TIER nightly
   PROPERTIES PROCESSORS 2 COMMAND python3 -B ${here}/rules/headers/alone.py ${CMAKE_CXX_COMPILER}
-    "$<TARGET_PROPERTY:rejoin_app,INCLUDE_DIRECTORIES>")
+    "$<TARGET_PROPERTY:rejoin_commands,INCLUDE_DIRECTORIES>")
 rejoin_test("rules/headers: a run holds no type that only one kind of system uses" TIER default
   COMMAND python3 -B ${here}/rules/headers/boundary.py)
 rejoin_test("rules/headers: documented headers exist, and are installed" TIER default
   COMMAND python3 -B ${here}/rules/headers/paths.py)
+set(objects "")
+foreach(part IN ITEMS runner search servers)
+  string(TOUPPER ${part} name)
+  foreach(library IN LISTS REJOIN_${name})
+    string(APPEND objects "${part} $<JOIN:$<TARGET_OBJECTS:${library}>,\n${part} >\n")
+  endforeach()
+endforeach()
+file(GENERATE OUTPUT objects.txt CONTENT "${objects}")
+set(flavour other)
+if("${CMAKE_BUILD_TYPE} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Quick GNU 12\\."
+    AND REJOIN_REAL AND REJOIN_UNITY AND NOT REJOIN_SANITIZE)
+  set(flavour $<IF:$<BOOL:${REJOIN_OPTIMIZE_CORE}>,optimized,plain>)
+endif()
+rejoin_test("rules/build: each part stays within its budget of compile time" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/rules/build/budget.py ${CMAKE_CURRENT_BINARY_DIR}/objects.txt ${flavour})
+rejoin_test("e2e/dev: a smaller program does all that the complete one does, or asks for a part" TIER default
+  TARGETS rejoin-runner rejoin-search rejoin COMMAND python3 -B ${here}/e2e/dev/parts_test.py ${PROJECT_BINARY_DIR})
 rejoin_test("bench: the benchmarks build and start" TIER extended TARGETS rejoin_bench
   PACKAGES libbenchmark-dev
   COMMAND sh -c [[for b in "$0"/*_bench; do "$b" --benchmark_list_tests || exit; done]]
@@ -467,11 +479,11 @@ function(lint_test check claim)
 endfunction()
 lint_test(format "is right in new C++ files" PACKAGES clang-format-16)
 set(tidy_packages clang-tidy-22 libbenchmark-dev libraft-dev libvalijson-dev)
-lint_test(clang-tidy-recent "finds no mistake in new C++ files" WITH ${PROJECT_BINARY_DIR}/lint
+lint_test(clang-tidy-changed "finds no mistake in the new C++ files that changed" WITH ${PROJECT_BINARY_DIR}/lint
   PACKAGES ${tidy_packages} PROPERTIES PROCESSORS 2 COST 400)
-rejoin_test("rules/lint: the static analyzer finds no mistake in any new C++ file" TIER nightly
+rejoin_test("rules/lint: clang-tidy finds no mistake in any new C++ file" TIER nightly
   PACKAGES git ${tidy_packages} PROPERTIES PROCESSORS 2
-  COMMAND python3 -B ${here}/rules/lint/lint.py clang-tidy ${PROJECT_BINARY_DIR}/lint-all)
+  COMMAND python3 -B ${here}/rules/lint/lint.py clang-tidy ${PROJECT_BINARY_DIR}/lint)
 lint_test(ruff "finds no mistake in new Python files" PACKAGES python3-venv)
 lint_test(mypy "accepts the types of new Python files" PACKAGES mypy)
 lint_test(shellcheck "finds no mistake in new shell scripts" PACKAGES shellcheck)
@@ -482,7 +494,7 @@ rejoin_test("support/runner: tiers, selection by name and skips" TIER extended
   COMMAND python3 -B ${here}/support/runner/runner_test.py)
 rejoin_test("e2e/dev: it installs only what is missing, and asks a user first" TIER default
   COMMAND python3 -B ${here}/e2e/dev/dev_test.py)
-rejoin_test("e2e/dev: the available memory decides on merging and on the number of compilers" TIER default
+rejoin_test("e2e/dev: the available memory is the least that the machine and its cgroups leave" TIER default
   COMMAND python3 -B ${here}/e2e/dev/memory_test.py)
 rejoin_test("rules/manual: links resolve, and the index lists every page" TIER default
   COMMAND python3 -B ${here}/rules/manual/pages.py)
@@ -514,7 +526,7 @@ if(REJOIN_FUZZER)
   target_link_libraries(rejoin_fuzzer PRIVATE rejoin_flags)
   target_compile_definitions(rejoin_fuzzer PRIVATE REJOIN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_link_options(rejoin_fuzzer PRIVATE -fsanitize=fuzzer)
-  rejoin_link(rejoin_fuzzer ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
+  rejoin_link(rejoin_fuzzer ${REJOIN_SYSTEMS})
 endif()
 
 rejoin_write_needs()

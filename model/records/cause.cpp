@@ -1,13 +1,12 @@
 #include "model/records/cause.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/records/link_kind.hpp"
 
 namespace rejoin {
 
 bool has_unknown_reason(const std::vector<CauseLink>& links) {
-  return std::ranges::any_of(
+  return algo::any_of(
       links, [](const CauseLink& link) { return std::holds_alternative<how::Unknown>(link.kind); });
 }
 
@@ -47,8 +46,8 @@ std::vector<LinkKind> defining_kinds(const FailureCause& cause) {
                                fact::Waiting::For::expiry,
                                copying,
                                behind_repair};
-  std::erase_if(out, [&cause](LinkKind kind) {
-    return std::ranges::count(cause.links, kind, &CauseLink::kind) == 0;
+  algo::erase_if(out, [&cause](LinkKind kind) {
+    return algo::count(cause.links, kind, &CauseLink::kind) == 0;
   });
   return out;
 }

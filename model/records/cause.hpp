@@ -9,7 +9,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +18,7 @@
 #include "model/ids.hpp"
 #include "model/records/link_families.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -98,7 +98,7 @@ struct FailureCause {
   // The check fails with the faults of one set alone, and no longer if any of them is removed.
   // The sets are part of the cause only if `reruns` is `done`.
   std::vector<std::vector<std::string>> minimal_sets{};
-  std::map<std::string, std::string> step_quotes{};  // The timeline's words for those steps.
+  TreeMap<std::string, std::string> step_quotes{};  // The timeline's words for those steps.
   friend bool operator==(const FailureCause&, const FailureCause&) = default;
   REJOIN_FIELDS(failure, symptom, links, reruns, minimal_sets, step_quotes)
 };

@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <charconv>
 
+#include "model/algo.hpp"
+
 namespace rejoin {
 namespace citations {
 namespace {
 
 template <class Id>
 void add(std::vector<Id>& all, Id id) {
-  if (!id.is_none() && std::ranges::find(all, id) == all.end()) all.push_back(id);
+  if (!id.is_none() && algo::find(all, id) == all.end()) all.push_back(id);
 }
 
 void add_item(Citations& out, const EvidenceItem& item) {
@@ -51,7 +53,7 @@ Citations citations_of(const Violation& violation, std::size_t lines) {
   for (const EvidenceItem& item : items) {
     if (item.kind == Kind::summary) citations::add_item(out, item);
   }
-  if (items.empty() || std::ranges::count(items, Kind::text, &EvidenceItem::kind) != 0)
+  if (items.empty() || algo::count(items, Kind::text, &EvidenceItem::kind) != 0)
     citations::add_text(out, violation.says);
   for (const EvidenceItem* const item : items.printed(lines)) {
     citations::add_item(out, *item);

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -37,7 +37,7 @@ struct ReplicaCensus {
 };
 
 struct ReplicaReads {
-  std::map<Key, CopyReads> by_key{};
+  TreeMap<Key, CopyReads> by_key{};
   // How long the keys that never settled were read again. None if all did.
   std::optional<Duration> waited{};
   ReplicaCensus census{};

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -10,6 +9,7 @@
 #include "model/fields.hpp"
 #include "model/records/ledger.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -23,7 +23,7 @@ struct FaultEdge {
 };
 
 struct CostDetails {
-  using Metrics = std::map<std::string, std::optional<std::int64_t>>;
+  using Metrics = TreeMap<std::string, std::optional<std::int64_t>>;
 
   // The latency metrics if a failed operation counts as infinitely slow (INT64_MAX). A metric is
   // absent if none of its operations failed.
@@ -37,18 +37,18 @@ struct CostDetails {
   bool has_blocked_clients = false;
   Duration time_error{};  // by which a scaled run may overstate the time of a repair
   // By metric, for those that count traffic. Only their proportions matter.
-  std::map<std::string, Ledger> ledgers{};
+  TreeMap<std::string, Ledger> ledgers{};
   // Keys of which a copy is stale or missing at the end, and the deleted ones among them.
   std::int64_t unrepaired_keys = 0;
   std::int64_t undeleted_keys = 0;
   // The period that `recovery_bytes` covers.
   MonotonicTime recovery_from{};
   MonotonicTime recovery_until{};
-  std::int64_t bytes_after_recovery = 0;            // above the idle rate, until the load goes on
-  bool has_hidden_values = false;                   // Its ledger may count values as overhead.
-  std::map<std::string, std::string> unmeasured{};  // why a metric has no value, as a clause
+  std::int64_t bytes_after_recovery = 0;           // above the idle rate, until the load goes on
+  bool has_hidden_values = false;                  // Its ledger may count values as overhead.
+  TreeMap<std::string, std::string> unmeasured{};  // why a metric has no value, as a clause
   // The nodes that stopped by themselves and are still down at the end, each with its reason.
-  std::map<std::string, std::string> halted{};
+  TreeMap<std::string, std::string> halted{};
   // At the end, the running owners of the partition that has the fewest, and how many it needs.
   std::uint32_t copies_left = 0;
   std::uint32_t copies_wanted = 0;

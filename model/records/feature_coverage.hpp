@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/fields.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -22,9 +22,9 @@ struct DrawnFeatures {
 };
 
 struct FeatureCoverage {
-  std::map<std::string, std::uint64_t> features{};  // how many seeds had each
-  std::map<std::string, std::uint64_t> pairs{};     // likewise; 0 for a pair that is invalid
-  std::vector<std::string> untried{};               // the other pairs, set at the end of a search
+  TreeMap<std::string, std::uint64_t> features{};  // how many seeds had each
+  TreeMap<std::string, std::uint64_t> pairs{};     // likewise; 0 for a pair that is invalid
+  std::vector<std::string> untried{};              // the other pairs, set at the end of a search
 
   void add(const DrawnFeatures& drawn) {
     if (!drawn.contradiction.empty()) pairs.try_emplace(drawn.contradiction);

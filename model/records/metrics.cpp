@@ -1,6 +1,6 @@
 #include "model/records/metrics.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 
 namespace rejoin {
 
@@ -309,7 +309,7 @@ const std::vector<MetricSpec>& metric_specs() {
 }
 
 MetricUnit unit_of(std::string_view metric) {
-  const auto spec = std::ranges::find(metric_specs(), metric, &MetricSpec::name);
+  const auto spec = algo::find(metric_specs(), metric, &MetricSpec::name);
   if (spec != metric_specs().end()) return spec->unit;
   if (metric.ends_with("_ns")) return MetricUnit::nanoseconds;
   if (metric.ends_with("bytes")) return MetricUnit::bytes;
@@ -317,7 +317,7 @@ MetricUnit unit_of(std::string_view metric) {
 }
 
 Better better_of(std::string_view metric) {
-  const auto spec = std::ranges::find(metric_specs(), metric, &MetricSpec::name);
+  const auto spec = algo::find(metric_specs(), metric, &MetricSpec::name);
   return spec == metric_specs().end() ? Better::neither : spec->better;
 }
 

@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/ids.hpp"
 
 namespace rejoin {
 
 [[nodiscard]] inline bool contains(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+  return algo::find(nodes, node) != nodes.end();
 }
 
 }  // namespace rejoin

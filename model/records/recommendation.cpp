@@ -1,8 +1,9 @@
 #include "model/records/recommendation.hpp"
 
 #include <cstdlib>
-#include <map>
 #include <tuple>
+
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -33,7 +34,7 @@ const RankedCandidate* Recommendation::qualifying(std::size_t place) const {
 }
 
 std::vector<std::string> Recommendation::winners() const {
-  std::map<std::tuple<std::int64_t, std::size_t, std::size_t>, std::string> ordered;
+  TreeMap<std::tuple<std::int64_t, std::size_t, std::size_t>, std::string> ordered;
   for (const RankedCandidate& each : candidates) {
     if (each.rank <= CandidateRank::tied)
       ordered[{each.tie_cost.value_or(INT64_MAX), each.strategy, each.cell}] = each.name;

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +15,7 @@
 
 #include "model/diagnosis.hpp"
 #include "model/fields.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -72,7 +72,7 @@ struct RequestOutcome {
   bool is_outage = false;  // It is a fault that stops nodes or separates them.
   std::uint64_t runs = 0;  // the number of runs that asked for it
   std::uint64_t exercised = 0;
-  std::map<std::string, Omission> omissions{};  // by code, in the words of the first such run
+  TreeMap<std::string, Omission> omissions{};  // by code, in the words of the first such run
   bool is_named = false;
 
   // Returns the omission that best explains why no run exercised it, or null if one did.

@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "model/printable.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -46,7 +47,7 @@ std::vector<ValueHop> hops_of(const std::vector<ValueEvent>& events, RequestId w
                               TraceEnd until) {
   using Kind = ValueEvent::Kind;
   std::vector<ValueHop> out;
-  std::map<std::tuple<Address, Address, MonotonicTime, std::optional<std::uint32_t>>, std::size_t>
+  TreeMap<std::tuple<Address, Address, MonotonicTime, std::optional<std::uint32_t>>, std::size_t>
       places;
   for (const ValueEvent& each : events) {
     if (each.write != write || !each.is_certain || each.at > until.at || each.event > until.event)

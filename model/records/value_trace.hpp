@@ -9,7 +9,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,6 +19,7 @@
 #include "model/records/interference.hpp"
 #include "model/run_record.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -107,7 +107,7 @@ struct ObservedCopy {
 
 struct ValueTrace {
   std::vector<ValueEvent> events{};
-  std::map<Key, std::vector<ObservedCopy>> copies{};
+  TreeMap<Key, std::vector<ObservedCopy>> copies{};
   std::vector<LogLine> log{};  // RunRecord::log has only the last lines.
   bool is_complete = true;     // The events did not reach their bound.
   bool has_files = false;      // Some node wrote to a file.

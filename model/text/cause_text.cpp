@@ -2,14 +2,15 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
 #include <span>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/records/link_kind.hpp"
 #include "model/text/link_phrases.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -71,7 +72,7 @@ void take_deciding(std::vector<Clause>& clauses, std::vector<Clause>& taken) {
 std::vector<Clause> with_deciding_first(std::vector<Clause> clauses) {
   std::vector<Clause> out;
   take_deciding(clauses, out);
-  std::ranges::stable_sort(out, {}, [](const Clause& each) { return &phrase_of(each.link.kind); });
+  algo::stable_sort(out, {}, [](const Clause& each) { return &phrase_of(each.link.kind); });
   std::ranges::move(clauses, std::back_inserter(out));
   return out;
 }
@@ -112,7 +113,7 @@ struct Merger {
   }
 
   void add(Clause& into, const Clause& from) const {
-    std::set<Address> all((into.link.*side).begin(), (into.link.*side).end());
+    TreeSet<Address> all((into.link.*side).begin(), (into.link.*side).end());
     all.insert((from.link.*side).begin(), (from.link.*side).end());
     (into.link.*side).assign(all.begin(), all.end());
     if (into.link.at && from.link.at)
@@ -136,7 +137,7 @@ bool try_merge(Clause& into, const Clause& from) {
 void merge_replicas(std::vector<Clause>& clauses) {
   std::vector<Clause> merged;
   for (Clause& each : clauses) {
-    if (std::ranges::none_of(merged, [&](Clause& known) { return try_merge(known, each); }))
+    if (algo::none_of(merged, [&](Clause& known) { return try_merge(known, each); }))
       merged.push_back(std::move(each));
   }
   clauses = std::move(merged);
@@ -148,7 +149,7 @@ void drop_repeats(std::vector<Clause>& clauses, std::vector<Clause>& said) {
   for (auto each = clauses.begin(); each != clauses.end();) {
     const bool is_reason = each->pattern().starts_with(kFullStop) ||
                            std::holds_alternative<how::Order>(each->link.kind);
-    if (std::ranges::any_of(said, [&](const Clause& known) { return is_same(known, *each); })) {
+    if (algo::any_of(said, [&](const Clause& known) { return is_same(known, *each); })) {
       each = clauses.erase(each);
       continue;
     }
@@ -349,9 +350,8 @@ class SentenceWriter {
 // ---- The result of the reruns ----
 
 bool is_linked(const FailureCause& cause, const std::string& step) {
-  return std::ranges::any_of(cause.links, [&step](const CauseLink& link) {
-    return std::ranges::count(link.steps, step) != 0;
-  });
+  return algo::any_of(
+      cause.links, [&step](const CauseLink& link) { return algo::count(link.steps, step) != 0; });
 }
 
 // Each step that is named takes a row of the timeline, so large sets are left to `explain`.
@@ -360,7 +360,7 @@ std::vector<Labels> listed_sets(const FailureCause& cause) {
   std::size_t most = 8;
   for (const Labels& set : cause.minimal_sets) most = std::clamp<std::size_t>(set.size(), 4, most);
   std::vector<Labels> out = cause.minimal_sets;
-  std::erase_if(out, [most](const Labels& set) { return set.size() > most; });
+  algo::erase_if(out, [most](const Labels& set) { return set.size() > most; });
   return out;
 }
 
@@ -403,8 +403,7 @@ std::string reruns_text(const FailureCause& cause) {
   Labels others;
   for (const std::string& step : sets.front())
     (is_linked(cause, step) ? linked : others).push_back(step);
-  if (linked.empty() &&
-      std::ranges::count(cause.links, LinkState::not_needed, &CauseLink::state) != 0)
+  if (linked.empty() && algo::count(cause.links, LinkState::not_needed, &CauseLink::state) != 0)
     return "in reruns, the same check fails with only " + unlinked_text(cause, others) +
            ", though possibly in another way";
   if (linked.empty()) return confirm + unlinked_text(cause, others);
@@ -427,7 +426,7 @@ void add_losses(const std::vector<Clause>& clauses, MonotonicTime acknowledged,
       continue;
     }
     // Repairs and other background have their own events.
-    std::erase_if(each.below, [](const Clause& next) {
+    algo::erase_if(each.below, [](const Clause& next) {
       return !is_within(next.link, how::Write::acknowledged, hint_delayed);
     });
     WriteLoss& loss = out.emplace_back();
@@ -472,7 +471,7 @@ std::string cause_text(const FailureCause& cause) {
 }
 
 std::vector<std::string> named_steps(const FailureCause& cause) {
-  std::set<std::string> out;
+  TreeSet<std::string> out;
   for (const CauseLink& link : cause.links) {
     out.insert(link.steps.begin(), link.steps.end());
     const cause_rendering::Clause clause{link, {}};

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/records/link_kind.hpp"
 
@@ -536,7 +537,7 @@ std::span<const LinkPhrase> all_link_phrases() {
 
 const LinkPhrase& phrase_of(LinkKind kind) {
   const std::span<const LinkPhrase> all = all_link_phrases();
-  const auto found = std::ranges::find(all, kind, &LinkPhrase::kind);
+  const auto found = algo::find(all, kind, &LinkPhrase::kind);
   CHECK_THAT(found != all.end());
   return *found;
 }

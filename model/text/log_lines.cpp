@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/printable.hpp"
 #include "model/text/strings.hpp"
 
@@ -23,7 +24,7 @@ std::string without_colours(std::string_view line) {
 
 bool is_variable(std::string_view word) {
   constexpr std::size_t kIdLengthMin = 8;
-  return std::ranges::any_of(word, is_digit) ||
+  return algo::any_of(word, is_digit) ||
          (word.size() >= kIdLengthMin &&
           word.find_first_not_of("abcdefABCDEF") == std::string_view::npos) ||
          is_any_of(word, {"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "Jan", "Feb", "Mar",
@@ -44,7 +45,7 @@ void for_each_word(std::string_view text, Visit visit) {
 
 Alarm alarm_of_word(std::string_view word) {
   const auto begins = [word](std::initializer_list<std::string_view> stems) {
-    return std::ranges::any_of(stems, [word](auto stem) { return word.starts_with(stem); });
+    return algo::any_of(stems, [word](auto stem) { return word.starts_with(stem); });
   };
   if (begins({"fatal", "panic", "corrupt", "deadlock", "critical", "emerg"})) return Alarm::fatal;
   if (word.ends_with("error") || word.ends_with("exception") ||

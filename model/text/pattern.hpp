@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
+
 namespace rejoin {
 
 // For each alternative, the texts between its wildcards.
@@ -26,7 +28,7 @@ namespace rejoin {
 }
 
 [[nodiscard]] inline bool has_pattern(std::string_view text, std::string_view pattern) {
-  return std::ranges::any_of(split_pattern(pattern), [text](const std::vector<std::string>& parts) {
+  return algo::any_of(split_pattern(pattern), [text](const std::vector<std::string>& parts) {
     std::size_t at = 0;
     for (const std::string& part : parts) {
       at = text.find(part, at);

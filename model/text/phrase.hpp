@@ -3,18 +3,18 @@
 #pragma once
 
 #include <initializer_list>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "model/check.hpp"
 #include "model/diagnosis.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
 struct Phrase {
-  using Fields = std::map<std::string, std::string>;
+  using Fields = TreeMap<std::string, std::string>;
 
   std::string_view code;
   // `{name}` is a field, and `{}` any other text. Literal text must separate two placeholders.

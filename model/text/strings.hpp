@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
+
 namespace rejoin {
 
 [[nodiscard]] constexpr bool is_digit(char c) {
@@ -24,7 +26,7 @@ namespace rejoin {
   return is_alnum(c) || c == '-' || c == '_';
 }
 [[nodiscard]] inline bool is_digits(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, is_digit);
+  return !text.empty() && algo::all_of(text, is_digit);
 }
 
 template <class Words = std::initializer_list<std::string_view>>

@@ -1,7 +1,6 @@
 #include "model/text/synonyms.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/params.hpp"
 #include "model/text/strings.hpp"
 
@@ -72,9 +71,9 @@ constexpr Synonyms kSynonyms[] = {
 
 std::string synonym_among(std::string_view word, const std::vector<std::string>& known) {
   const auto is_word = [word](const std::string& each) { return same_name(each, word); };
-  if (std::ranges::any_of(known, is_word)) return {};
+  if (algo::any_of(known, is_word)) return {};
   for (const auto& [name, words] : kSynonyms) {
-    if (std::ranges::none_of(split_at(words, " "), is_word)) continue;
+    if (algo::none_of(split_at(words, " "), is_word)) continue;
     for (const std::string& each : known) {
       if (same_name(each, name)) return each;
     }

@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/operator.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/assembly/bootstrap.hpp"
 #include "protocols/assembly/cluster_fence.hpp"
 #include "protocols/assembly/wire_env.hpp"
@@ -223,7 +224,7 @@ struct Node::Impl {
   std::unique_ptr<Component> replication;
   Decommission decommission;
   std::unique_ptr<Bootstrap> bootstrap;  // while it exists, it gets all events
-  std::set<TimerId> early_signals;       // except for these, which wait
+  TreeSet<TimerId> early_signals;        // except for these, which wait
   std::vector<std::unique_ptr<Component>> added;
   std::vector<Component*> components;  // in the order in which they start and get local events
   std::array<Component*, kChannelMax + 1> by_channel{};
@@ -354,7 +355,7 @@ std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log,
   std::vector<DiskFile> files = shared_;
   const auto put = [&files](std::vector<DiskFile> more) {
     for (DiskFile& file : more) {
-      std::erase_if(files, [&file](const DiskFile& each) { return each.name == file.name; });
+      algo::erase_if(files, [&file](const DiskFile& each) { return each.name == file.name; });
       files.push_back(std::move(file));
     }
   };
@@ -375,7 +376,7 @@ std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log,
     put(std::move(disk.files));
   }
   if (log != nullptr) {
-    DiskFile& file = *std::ranges::find(files, "raft.log", &DiskFile::name);
+    DiskFile& file = *algo::find(files, "raft.log", &DiskFile::name);
     file = raft::initial_log_file(kClusterGroup, *log, file.content);
   }
   for (DiskFile& file : identity_files(self, kFirstIncarnation, cluster_)) {

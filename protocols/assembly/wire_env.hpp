@@ -10,10 +10,10 @@
 // Not here: what a message means (its component), formats themselves (model/message.hpp).
 #pragma once
 
-#include <map>
 #include <optional>
 
 #include "model/env.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -78,7 +78,7 @@ class WireEnv final : public Env {
   ClusterFence* fence_ = nullptr;
   NodeAudit* audit_ = nullptr;
   Throttle* throttle_ = nullptr;
-  std::map<Address, WireFormat> peers_;  // those that have shown to read more than the first
+  TreeMap<Address, WireFormat> peers_;  // those that have shown to read more than the first
 };
 
 }  // namespace rejoin

@@ -1,6 +1,6 @@
 // The rules by which the controller changes the leadership of a partition. See primary.hpp.
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "protocols/audit/primary.hpp"
 
@@ -97,16 +97,16 @@ struct DecisionAudit {
         return can_lead(owner) && has(next.in_sync.empty() ? next.eligible : next.in_sync, owner);
       };
       return expect(
-          settings.failover != Failover::in_sync || std::ranges::none_of(in.owners, is_candidate),
+          settings.failover != Failover::in_sync || algo::none_of(in.owners, is_candidate),
           "a live owner that has all committed entries takes over");
     }
     if (settings.failover == Failover::longest_log) check_ballots(primary);
     if (is_complete(primary) || settings.elects_any_replica()) return;
     const auto is_left = [this](const Holder& each) { return is_complete(each.node); };
-    const bool is_any_left = has_eligible && (std::ranges::any_of(before.in_sync, is_left) ||
-                                              std::ranges::any_of(before.eligible, is_left));
+    const bool is_any_left = has_eligible && (algo::any_of(before.in_sync, is_left) ||
+                                              algo::any_of(before.eligible, is_left));
     expect(
-        std::ranges::none_of(in.owners, can_lead) &&
+        algo::none_of(in.owners, can_lead) &&
             (settings.unclean || (!is_any_left && (primary == before.last || has(named, primary)))),
         "an election is unclean only as a last resort");
   }

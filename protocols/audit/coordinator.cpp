@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/records/node_list.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/audit/timers.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
 
@@ -28,7 +29,7 @@ bool Coordinator::Impl::has_audited_quorums(const Request& request) const {
 
 void Coordinator::Impl::audit_read(const Request& request,
                                    const std::optional<Record>& found) const {
-  std::set<NodeId> replicas;
+  TreeSet<NodeId> replicas;
   for (const ReplicaReadReply& each : request.answers) {
     if (each.accepted && each.id == request.message.id && contains(request.owners, each.replica))
       replicas.insert(each.replica);
@@ -49,14 +50,14 @@ void Coordinator::Impl::audit_read(const Request& request,
       coordination.read_repair->local)
     return;
   bus.audit(
-      std::set(repair->second.held.begin(), repair->second.held.end()).size() >= request.needed,
+      TreeSet(repair->second.held.begin(), repair->second.held.end()).size() >= request.needed,
       "a blocking read repair answers only with what enough owners hold",
       AUDIT_VALUES(request.message.id, repair->second.held, request.needed));
 }
 
 void Coordinator::Impl::audit_request(const Request& request, const ArmedTimers& timers) const {
   if (is_write(request)) {
-    std::set<NodeId> machines_used;
+    TreeSet<NodeId> machines_used;
     for (const auto& [owner, fallback] : request.fallbacks)
       bus.audit(machines_used.insert(fallback).second, "a fallback stands in for one owner",
                 AUDIT_VALUES(request.message.id, request.fallbacks));

@@ -1,4 +1,5 @@
 // The invariants of requests.hpp and replicas.hpp in replication/raft.
+#include "model/tree_map.hpp"
 #include "protocols/audit/timers.hpp"
 #include "protocols/replication/raft/replicas.hpp"
 
@@ -8,7 +9,7 @@ void Replicas::audit_state(const ArmedTimers& /*timers*/) const {
   if (has_begun_) requests_.audit(bus_, unsettled_);
 }
 
-void Requests::audit(NodeBus& bus, const std::set<PartitionId>& reviewed) const {
+void Requests::audit(NodeBus& bus, const TreeSet<PartitionId>& reviewed) const {
   for (const Pending& pending : pending_) {
     const raft::Core* const core =
         pending.is_open ? raft_.core_of(group_of(pending.partition)) : nullptr;

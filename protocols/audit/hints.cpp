@@ -1,5 +1,6 @@
 // Hinted handoff (Dynamo, section 4.6): a write that an owner does not confirm becomes a hint, and
 // the hint is kept exactly until that owner confirms it.
+#include "model/algo.hpp"
 #include "protocols/audit/node_audit.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
 #include "protocols/node/dispatch.hpp"
@@ -36,8 +37,9 @@ void NodeAudit::note_confirmation(const Frame& frame) {
 
 void NodeAudit::on_hinted(NodeId owner, const Key& key) {
   hinted_.emplace(owner, key);
-  std::erase_if(unconfirmed_,
-                [&](const auto& each) { return each.first.second == owner && each.second == key; });
+  algo::erase_if(unconfirmed_, [&](const auto& each) {
+    return each.first.second == owner && each.second == key;
+  });
 }
 
 void NodeAudit::on_fact(const Fact& fact) {

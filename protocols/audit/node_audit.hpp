@@ -6,11 +6,10 @@
 #pragma once
 
 #include <array>
-#include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/audit/timers.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/node/component.hpp"
@@ -74,9 +73,9 @@ class NodeAudit {
   std::vector<Bytes> answers_;  // the frames that it has been sent since
 
   // The keys of the writes for which an owner has neither answered nor been given a hint.
-  std::map<std::pair<RequestId, NodeId>, Key> unconfirmed_;
-  std::set<std::pair<NodeId, Key>> hinted_;  // in this step, which may send the write afterwards
-  std::map<std::uint64_t, Delivery> deliveries_;  // by the sequence of the hint
+  TreeMap<std::pair<RequestId, NodeId>, Key> unconfirmed_;
+  TreeSet<std::pair<NodeId, Key>> hinted_;  // in this step, which may send the write afterwards
+  TreeMap<std::uint64_t, Delivery> deliveries_;  // by the sequence of the hint
 };
 
 }  // namespace rejoin

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
+
 namespace rejoin::replication::primary {
 
 LeaderAudit::LeaderAudit(NodeBus& bus, const Leader& leader, const Input& in, NodeId follower)
@@ -82,7 +84,7 @@ void LeaderAudit::check_position(const LogFetch& fetch, const Position& position
 }
 
 bool LeaderAudit::is_held(const Holders& holders, Offset offset) const {
-  const auto count = std::ranges::count_if(
+  const auto count = algo::count_if(
       holders, [&](const Holder& each) { return leader_.end_of(each.node) >= offset; });
   return settings_.acks == Acks::majority ? 2 * count > std::ssize(holders)
                                           : count == std::ssize(holders);
@@ -131,8 +133,8 @@ void LeaderAudit::check_requests(const Output& out) {
       settings_.lease == Duration::zero() || in_.controller_heard >= in_.now - settings_.lease;
   for (const Entry& entry : out.append) {
     if (!entry.record) continue;
-    const auto current = std::ranges::count_if(
-        in_sync_, [this](const Holder& each) { return !has_lagged(each.node); });
+    const auto current =
+        algo::count_if(in_sync_, [this](const Holder& each) { return !has_lagged(each.node); });
     expect(has_lease && std::cmp_greater_equal(current, settings_.min_in_sync),
            "a primary takes writes only with its lease and `min-in-sync` replicas");
     const RequestId write = entry.record->origin;
@@ -147,7 +149,7 @@ void LeaderAudit::check_requests(const Output& out) {
   for (const auto& [client, reply] : out.replies) {
     const bool is_write = reply.result == ResultKind::ok;
     expect(is_write ? is_committed(reply.id)
-                    : has_forgotten || std::ranges::all_of(reply.observed, is_committed),
+                    : has_forgotten || algo::all_of(reply.observed, is_committed),
            "a primary acknowledges and shows only committed writes");
     expect(is_write || (has_lease && leader_.named_.is_none() && watermark >= leader_.epoch_start_),
            "a primary reads only with its lease, and with all that earlier epochs committed");

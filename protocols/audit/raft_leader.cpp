@@ -1,6 +1,7 @@
 // The rules of a Raft leader. See raft_steps.hpp.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/sized_value.hpp"
 #include "protocols/audit/raft_steps.hpp"
 
@@ -123,7 +124,7 @@ void StepAudit::check_resend(const Follower& before, const Progress& peer,
       before.pause != Duration::zero())
     return;
   const auto has_waited = [&](std::uint64_t elections) {
-    return std::ranges::any_of(before.in_flight, [&](const Progress::InFlight& each) {
+    return algo::any_of(before.in_flight, [&](const Progress::InFlight& each) {
       const auto beats = static_cast<std::uint64_t>(options_.election.max / options_.heartbeat);
       return each.last > answer.syncing &&
              each.round + (each.in_order ? elections * beats : 0) < answer.round;
@@ -161,8 +162,7 @@ void StepAudit::check_beat() {
     return !core_.peers_.contains(node) || core_.liveness_->is_live(node);
   };
   const auto is_complete = [&] {
-    return core_.commit_ == log_.last_index() &&
-           std::none_of(core_.peers_.begin(), core_.peers_.end(), lags) &&
+    return core_.commit_ == log_.last_index() && algo::none_of(core_.peers_, lags) &&
            core_.has_quorum(is_live) && !core_.is_transferring() &&
            !core_.configuration().is_joint();
   };
@@ -245,8 +245,7 @@ void StepAudit::check_changes() {
            core_.now_ - answers_[node].heard <
                std::max(2 * options_.election.max, kHeardBeats * options_.heartbeat);
   };
-  expect(is_dynamic() || std::none_of(peers_.begin(), peers_.end(), is_removed) ||
-             core_.has_quorum(is_heard),
+  expect(is_dynamic() || algo::none_of(peers_, is_removed) || core_.has_quorum(is_heard),
          "a voter is removed only while a quorum of the others answers");
   for (const Server& server : core_.configuration().servers) {
     if (server.node == core_.self_->node) continue;

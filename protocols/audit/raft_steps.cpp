@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
+
 namespace rejoin::raft {
 
 StepAudit::StepAudit(const Core& core, NodeBus& bus)
@@ -113,7 +115,7 @@ void StepAudit::check_persistence() {
     }
   }
   expect(is_recorded, "each change of the term or the vote is logged");
-  std::erase_if(unsynced_, [this](const auto& each) {
+  algo::erase_if(unsynced_, [this](const auto& each) {
     return each.second <= core_.synced_ || each.first > log_.last_index() ||
            each.first <= core_.snapshot_.index;
   });
@@ -257,13 +259,13 @@ void StepAudit::check_append(const AppendEntries& append) {
     return entry.index <= was_.commit || log_.contains(entry.index, entry.term);
   };
   expect(
-      std::ranges::all_of(append.entries, is_held) &&
+      algo::all_of(append.entries, is_held) &&
           (answer == nullptr ? append.entries.empty() : answer->success && answer->index == agreed),
       "a follower appends and acknowledges the entries that continue its log");
   expect(core_.commit_ == std::max(was_.commit, std::min(append.commit, agreed)),
          "a follower commits as far as its log is known to match");
   const bool may_conflict = !append.entries.empty() && was_.last_term != append.header.term;
-  expect(may_conflict || std::ranges::none_of(out_.facts, is_any<fact::LogTruncated>),
+  expect(may_conflict || algo::none_of(out_.facts, is_any<fact::LogTruncated>),
          "a follower deletes only conflicting entries");
 }
 
@@ -298,7 +300,7 @@ void StepAudit::check_log() {
   };
   expect(!core_.compaction_due() ||
              core_.commit_.value - snapshot.index.value >= options_.snapshot_entries ||
-             std::any_of(core_.peers_.begin(), core_.peers_.end(), is_behind),
+             algo::any_of(core_.peers_, is_behind),
          "a snapshot is taken after `raft.snapshot-entries`, or for a follower");
   for (const RequestId read : out_.readable) {
     const auto index = read_indexes_.extract(read);

@@ -5,12 +5,12 @@
 // raft_steps.cpp has the rules of all servers, and raft_leader.cpp those of the leader.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <variant>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/raft/core.hpp"
 
@@ -123,15 +123,15 @@ class StepAudit {
   NodeMap<Follower> peers_;  // before the step
 
   PersistSeq hard_state_;
-  std::map<LogIndex, PersistSeq> unsynced_;
+  TreeMap<LogIndex, PersistSeq> unsynced_;
   MonotonicTime leader_heard_{};
   MonotonicTime lease_promised_{};
-  std::map<NodeId, bool> pre_votes_;
+  TreeMap<NodeId, bool> pre_votes_;
   NodeMap<Answers> answers_;
   Term handed_over_;
   // The last read of each client: when it reached the leader, and the index that a follower got.
-  std::map<ClientId, std::pair<std::uint64_t, Stamp>> read_arrivals_;
-  std::map<RequestId, LogIndex> read_indexes_;
+  TreeMap<ClientId, std::pair<std::uint64_t, Stamp>> read_arrivals_;
+  TreeMap<RequestId, LogIndex> read_indexes_;
 };
 
 }  // namespace rejoin::raft

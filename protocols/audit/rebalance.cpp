@@ -1,7 +1,7 @@
 // Checks each step of staged rebalancing against the stages and invariants of rebalance.hpp.
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "protocols/partitioning/rebalance.hpp"
 
@@ -11,7 +11,7 @@ void audit_step(NodeBus& bus, const RebalanceInput& in, const PartitionMap& next
   const auto is_healthy = [&in](NodeId node) {
     return contains(in.members, node) && !in.down.contains(node);
   };
-  const auto copying = std::ranges::count(next.moves, false, &Move::is_switched);
+  const auto copying = algo::count(next.moves, false, &Move::is_switched);
   bus.audit(std::cmp_less_equal(copying, in.options.transfers),
             "at most `cluster.transfers` partitions are copied at once",
             AUDIT_VALUES(copying, in.options.transfers));
@@ -26,18 +26,18 @@ void audit_step(NodeBus& bus, const RebalanceInput& in, const PartitionMap& next
       if (before != nullptr) out("move", *before);
       if (move != nullptr) out("next move", *move);
     };
-    const bool is_possible = !in.stalled.contains(p) && std::ranges::all_of(owners, is_healthy) &&
-                             std::ranges::all_of(target, is_healthy);
+    const bool is_possible = !in.stalled.contains(p) && algo::all_of(owners, is_healthy) &&
+                             algo::all_of(target, is_healthy);
     bus.audit(move == nullptr || move->is_switched ||
                   (is_healthy(move->to) && contains(target, move->to)),
               "a partition is copied only to a live node that should own it", values);
     const auto is_written_off = [&](NodeId node) { return in.map.takes_writes(node, p); };
-    if (std::ranges::any_of(in.departed, is_written_off)) continue;
+    if (algo::any_of(in.departed, is_written_off)) continue;
     if (before == nullptr) {
       const auto is_owner = [&owners](NodeId node) { return contains(owners, node); };
       bus.audit(next.owners_of(p) == owners, "owners change only when a copy is complete", values);
       bus.audit(move != nullptr || !is_possible || std::cmp_equal(copying, in.options.transfers) ||
-                    std::ranges::all_of(target, is_owner),
+                    algo::all_of(target, is_owner),
                 "a move begins as soon as its nodes are live and a transfer is free", values);
     } else if (!before->is_switched) {
       const auto report = in.progress.find(before->to);

@@ -1,7 +1,7 @@
 // The rules by which rumors change a member's view (SWIM 4.2, and Lifeguard IV-B).
 #include <algorithm>
-#include <set>
 
+#include "model/tree_map.hpp"
 #include "protocols/membership/swim/view.hpp"
 
 namespace rejoin::membership::swim {
@@ -49,7 +49,7 @@ void View::audit() const {
     host_.expect(is_member(host_.cluster, rumor.member), "a view holds rumors only about members",
                  AUDIT_VALUES(rumor));
     if (rumor.health != fact::Health::suspect) continue;
-    host_.expect(std::set(accusers.begin(), accusers.end()).size() == accusers.size(),
+    host_.expect(TreeSet(accusers.begin(), accusers.end()).size() == accusers.size(),
                  "each member confirms a suspicion once", AUDIT_VALUES(rumor, accusers));
     // The timeout is computed in thousandths.
     const Duration lasts = expiry_of(entry) - entry.since;

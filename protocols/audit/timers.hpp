@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/env.hpp"
 
 namespace rejoin {
@@ -22,10 +23,10 @@ class ArmedTimers {
     armed_.emplace_back(timer, deadline);
   }
   void disarm(TimerId timer) {
-    std::erase_if(armed_, [timer](const auto& each) { return each.first == timer; });
+    algo::erase_if(armed_, [timer](const auto& each) { return each.first == timer; });
   }
   [[nodiscard]] bool fires_by(TimerId timer, MonotonicTime latest = kForever) const {
-    return std::ranges::any_of(
+    return algo::any_of(
         armed_, [&](const auto& each) { return each.first == timer && each.second <= latest; });
   }
   [[nodiscard]] std::optional<MonotonicTime> deadline(TimerId timer) const {

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <deque>
-#include <map>
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/client/map_cache.hpp"
 #include "protocols/client/messages.hpp"
 #include "protocols/client/own_writes.hpp"
@@ -65,7 +66,7 @@ struct Client::Impl {
     for (const NodeAddress& each : nodes) {
       if (each.is_only_named) only_named.push_back(each);
     }
-    std::erase_if(nodes, [](const NodeAddress& each) { return each.is_only_named; });
+    algo::erase_if(nodes, [](const NodeAddress& each) { return each.is_only_named; });
   }
 
   void begin_next();
@@ -104,8 +105,8 @@ struct Client::Impl {
   ClientId self;
   ClientOptions options;
   const ConflictSpec* conflict;  // null: values are plain
-  std::map<Key, client_detail::Seen> seen;
-  std::map<Key, Value> changes;  // the last state that each key's changes made
+  TreeMap<Key, client_detail::Seen> seen;
+  TreeMap<Key, Value> changes;  // the last state that each key's changes made
   OwnWrites own_writes;
   Version newest;  // that it has met
   std::vector<NodeAddress> nodes;
@@ -115,7 +116,7 @@ struct Client::Impl {
   bool started = false;
   bool pausing = false;
   std::uint32_t session = 0;
-  std::map<Address, MonotonicTime> silent_until;  // coordinators that let a try time out
+  TreeMap<Address, MonotonicTime> silent_until;  // coordinators that let a try time out
   MapCache map;
   std::uint64_t map_asks = 0;
   bool map_awaited = false;
@@ -219,7 +220,7 @@ void Client::Impl::retry() {
 bool Client::Impl::is_avoided(Address node) const {
   if ((open->reads_first ? options.read : open->operation.level) != Consistency::local_quorum)
     return false;
-  const auto known = std::ranges::find(nodes, node, &NodeAddress::address);
+  const auto known = algo::find(nodes, node, &NodeAddress::address);
   return known != nodes.end() && known->is_remote;
 }
 
@@ -265,14 +266,14 @@ std::optional<Address> Client::Impl::next_target() {
     };
     for (std::size_t skipped = 0; skipped < round; ++skipped) {
       const Address next = take_turn();
-      if (std::ranges::count(open->request.absent, next) != 0) continue;
+      if (algo::count(open->request.absent, next) != 0) continue;
       const auto silent = silent_until.find(next);
       if (silent == silent_until.end() || silent->second <= env.now()) return next;
     }
     return take_turn();
   }
   for (const auto* const known : {&nodes, &only_named}) {
-    const auto at = std::ranges::find(*known, open->request.via, &NodeAddress::node);
+    const auto at = algo::find(*known, open->request.via, &NodeAddress::node);
     if (at != known->end()) return at->address;
   }
   return std::nullopt;
@@ -382,7 +383,7 @@ void Client::Impl::take_read(const ClientReply& reply) {
 
 void Client::Impl::on_redirect(Address leader) {
   // An owner redirects if the map is out of date, or if another owner leads the partition.
-  const auto is_owner = [this](Address node) { return std::ranges::count(open->first, node) != 0; };
+  const auto is_owner = [this](Address node) { return algo::count(open->first, node) != 0; };
   const bool misled = open->asked && is_owner(*open->asked) && !(has_leaders && is_owner(leader));
   if (misled && !map_awaited) ask_for_map();
   if (open->redirects++ < kRedirectsMax) send_try(leader);
@@ -446,9 +447,8 @@ void Client::Impl::on_try_timeout() {
 // A node that does not answer may be somewhere else. Each try asks another of the others, for who
 // is asked may know no better.
 void Client::Impl::locate(Address silent) {
-  const auto at = std::find_if(nodes.begin(), nodes.end(), [silent](const NodeAddress& known) {
-    return known.address == silent;
-  });
+  const auto at =
+      algo::find_if(nodes, [silent](const NodeAddress& known) { return known.address == silent; });
   if (at == nodes.end() || nodes.size() == 1) return;
   const auto index = static_cast<std::size_t>(at - nodes.begin());
   const std::size_t others = nodes.size() - 1;
@@ -459,9 +459,8 @@ void Client::Impl::locate(Address silent) {
 }
 
 bool Client::Impl::on_located(Address /*from*/, const LocateReply& reply) {
-  const auto at = std::find_if(nodes.begin(), nodes.end(), [&reply](const NodeAddress& known) {
-    return known.node == reply.node;
-  });
+  const auto at =
+      algo::find_if(nodes, [&reply](const NodeAddress& known) { return known.node == reply.node; });
   if (at == nodes.end() || reply.address.is_none() || at->address == reply.address) return true;
   at->address = reply.address;
   if (!open || open->request.via != reply.node) return true;
@@ -520,8 +519,8 @@ void Client::Impl::prefer_owners() {
   open->first.reserve(owners.size());
   for (std::size_t i = 0; i < owners.size(); ++i) {
     const NodeId owner = owners[(first + i) % owners.size()];
-    const auto at = std::find_if(nodes.begin(), nodes.end(),
-                                 [&](const NodeAddress& known) { return known.node == owner; });
+    const auto at =
+        algo::find_if(nodes, [&](const NodeAddress& known) { return known.node == owner; });
     if (at != nodes.end()) open->first.push_back(at->address);
   }
 }

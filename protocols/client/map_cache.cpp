@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/limits.hpp"
 
@@ -15,7 +16,7 @@ constexpr std::size_t kOwnersMax = 1'000;  // no cluster has more copies
 bool is_usable(const std::vector<NodeId>& owners) {
   if (owners.size() > kOwnersMax) return false;
   std::vector<NodeId> sorted = owners;
-  std::stable_sort(sorted.begin(), sorted.end());
+  algo::stable_sort(sorted);
   return (sorted.empty() || !sorted.front().is_none()) &&
          std::adjacent_find(sorted.begin(), sorted.end()) == sorted.end();
 }
@@ -23,8 +24,8 @@ bool is_usable(const std::vector<NodeId>& owners) {
 bool is_usable(const PartitionMap& map) {
   return !map.epoch.is_none() && map.partition_count() != 0 &&
          map.partition_count() <= kPartitionsMax &&
-         std::all_of(map.owners.begin(), map.owners.end(),
-                     [](const std::vector<NodeId>& owners) { return is_usable(owners); });
+         algo::all_of(map.owners,
+                      [](const std::vector<NodeId>& owners) { return is_usable(owners); });
 }
 
 }  // namespace

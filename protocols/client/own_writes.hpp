@@ -4,12 +4,12 @@
 // delete's context may miss a try, the delete names the client's earlier writes as a whole.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <utility>
 
 #include "model/history.hpp"
 #include "model/options.hpp"
+#include "model/tree_map.hpp"
 #include "model/version_vector.hpp"
 
 namespace rejoin {
@@ -32,7 +32,7 @@ class OwnWrites {
 
  private:
   // A context that covers every try of this client's changes of the key, if it knows one.
-  std::map<Key, std::optional<VersionVector>> covering_;
+  TreeMap<Key, std::optional<VersionVector>> covering_;
   bool is_covered_ = true;  // by the context of the change that is under way
 };
 

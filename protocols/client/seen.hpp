@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/value_name.hpp"
 #include "protocols/client/messages.hpp"
 
@@ -27,13 +28,13 @@ struct Seen {
     if (writer) writers.push_back(*writer);
     return writer.has_value();
   };
-  if (!add(reply.value) || !std::all_of(reply.others.begin(), reply.others.end(), add)) {
+  if (!add(reply.value) || !algo::all_of(reply.others, add)) {
     return reply.observed;
   }
   const auto among = [](const std::vector<RequestId>& ids) {
-    return [&ids](RequestId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); };
+    return [&ids](RequestId id) { return algo::find(ids, id) != ids.end(); };
   };
-  if (std::all_of(writers.begin(), writers.end(), among(reply.observed))) return reply.observed;
+  if (algo::all_of(writers, among(reply.observed))) return reply.observed;
   // As many others as there are besides values may be deletions.
   const std::size_t size = std::max(writers.size(), reply.observed.size());
   for (const RequestId id : reply.observed) {

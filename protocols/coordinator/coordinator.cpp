@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
 #include "protocols/node/dispatch.hpp"
@@ -106,9 +107,9 @@ void Coordinator::Impl::start(Request& request) {
 void Coordinator::Impl::give_reason(const Request& request) {
   if (!bus.gives_reasons()) return;
   std::vector<NodeId> silent = request.owners;
-  std::erase_if(silent, [&](NodeId owner) {
-    return std::ranges::count(request.holders, owner) != 0 || !counts(request, owner) ||
-           std::ranges::count(request.answers, owner, &ReplicaReadReply::replica) != 0;
+  algo::erase_if(silent, [&](NodeId owner) {
+    return algo::count(request.holders, owner) != 0 || !counts(request, owner) ||
+           algo::count(request.answers, owner, &ReplicaReadReply::replica) != 0;
   });
   bus.publish(
       fact::Waiting{fact::Waiting::For::replicas, request.message.id, {}, silent, request.needed});
@@ -140,11 +141,11 @@ bool Coordinator::Impl::counts(const Request& request, NodeId owner) const {
   const auto stays_local = [&](NodeId node) {
     return is_local(node) && node != request.move.from && node != request.move.to;
   };
-  return is_local(owner) || std::ranges::none_of(request.owners, stays_local);
+  return is_local(owner) || algo::none_of(request.owners, stays_local);
 }
 
 std::size_t Coordinator::Impl::local_majority(const Request& request, NodeId absent) const {
-  const auto owners = std::ranges::count_if(
+  const auto owners = algo::count_if(
       request.owners, [&](NodeId node) { return node != absent && counts(request, node); });
   return static_cast<std::size_t>(owners) / 2 + 1;
 }

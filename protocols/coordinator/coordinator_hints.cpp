@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
 
 namespace rejoin {
@@ -30,10 +32,10 @@ bool Coordinator::Impl::is_silent(Address node) const {
 
 void Coordinator::Impl::follow_members() {
   fallbacks.forget();
-  std::set<Address> members;
+  TreeSet<Address> members;
   if (unanswered.empty()) return;
   for (const auto& [node, member] : cluster.state().members) members.insert(member.address);
-  std::erase_if(unanswered, [&](const auto& one) { return !members.contains(one.first); });
+  algo::erase_if(unanswered, [&](const auto& one) { return !members.contains(one.first); });
 }
 
 // ---- Sloppy quorums ------------------------------------------------------------------------
@@ -46,15 +48,14 @@ bool Coordinator::Impl::stand_in(Request& request, NodeId owner, const Record& r
     if (node == request.move.from || node == request.move.to) return false;
     const Member* const member = cluster.state().find(node);
     if (member == nullptr || (node != self && is_silent(member->address))) return false;
-    return std::none_of(request.fallbacks.begin(), request.fallbacks.end(),
-                        [&](const auto& one) { return one.first != owner && one.second == node; });
+    return algo::none_of(request.fallbacks,
+                         [&](const auto& one) { return one.first != owner && one.second == node; });
   };
   const std::vector<NodeId> nodes = fallbacks.of(replica.partition_of_key(record.key));
   const auto known = request.fallbacks.find(owner);
   const bool goes_on =
       known != request.fallbacks.end() && contains(nodes, known->second) && usable(known->second);
-  const auto chosen = goes_on ? std::find(nodes.begin(), nodes.end(), known->second)
-                              : std::find_if(nodes.begin(), nodes.end(), usable);
+  const auto chosen = goes_on ? algo::find(nodes, known->second) : algo::find_if(nodes, usable);
   if (chosen == nodes.end()) return false;
   request.fallbacks[owner] = *chosen;
   const HintedWrite write{.id = request.message.id,

@@ -5,12 +5,11 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "model/records/node_list.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/coordinator/coordinator.hpp"
 #include "protocols/coordinator/fallbacks.hpp"
 #include "protocols/coordinator/messages.hpp"
@@ -51,7 +50,7 @@ struct Request {
   bool sent_on = false;         // its client was told to ask an owner
   std::vector<NodeId> holders;  // hold it durably, or somebody does so for them
   // Of a sloppy quorum: who was asked to keep it for which owner.
-  std::map<NodeId, NodeId> fallbacks;  // by owner
+  TreeMap<NodeId, NodeId> fallbacks;  // by owner
 
   // Of a read, its latest attempt.
   std::vector<NodeId> candidates;  // owners that can be asked, in that order
@@ -189,17 +188,17 @@ struct Coordinator::Impl {
   const Gate& gate;
   const Coordination& coordination;
   ReplicaServer replica;
-  std::map<ClientId, Request> requests;
-  std::set<ClientId> configuring;  // whose latest request was proposed here and is not applied
-  std::map<RequestId, RepairedRead> repairs_under_way;
-  std::set<std::pair<MonotonicTime, RequestId>> repairs_end;
+  TreeMap<ClientId, Request> requests;
+  TreeSet<ClientId> configuring;  // whose latest request was proposed here and is not applied
+  TreeMap<RequestId, RepairedRead> repairs_under_way;
+  TreeSet<std::pair<MonotonicTime, RequestId>> repairs_end;
   MissedWrites missed;
   Fallbacks fallbacks;
   Layout machines;
-  std::map<ClientId, std::pair<std::uint64_t, std::uint32_t>> last_shed;  // request and attempt
+  TreeMap<ClientId, std::pair<std::uint64_t, std::uint32_t>> last_shed;  // request and attempt
   // Whom this node has asked something and not heard since, and since when. Hosts of members only.
-  std::map<Address, MonotonicTime> unanswered;
-  std::set<Address> map_watchers;  // clients that have this node's map; at most kWatchersMax
+  TreeMap<Address, MonotonicTime> unanswered;
+  TreeSet<Address> map_watchers;  // clients that have this node's map; at most kWatchersMax
   MonotonicTime started{};
   WallTime last_reading{};
   Version last_version;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
 #include "protocols/reconcile/items.hpp"
@@ -70,13 +71,11 @@ void Coordinator::Impl::ask(NodeId node, const ReplicaRead& read) {
 
 // A digest counts as an answer once a value with that digest has arrived.
 void Coordinator::Impl::resolve_digests(Request& request) {
-  std::erase_if(request.digests, [&request](const ReplicaReadReply& each) {
-    if (std::ranges::count(request.answers, each.replica, &ReplicaReadReply::replica) != 0)
-      return true;
-    const auto same =
-        std::ranges::find_if(request.answers, [&each](const ReplicaReadReply& answer) {
-          return answer.record && reconcile::digest_of(*answer.record) == each.digest;
-        });
+  algo::erase_if(request.digests, [&request](const ReplicaReadReply& each) {
+    if (algo::count(request.answers, each.replica, &ReplicaReadReply::replica) != 0) return true;
+    const auto same = algo::find_if(request.answers, [&each](const ReplicaReadReply& answer) {
+      return answer.record && reconcile::digest_of(*answer.record) == each.digest;
+    });
     if (same == request.answers.end()) return false;
     ReplicaReadReply whole = *same;
     whole.replica = each.replica;
@@ -118,9 +117,9 @@ void Coordinator::Impl::handle(const ReplicaReadReply& reply) {
   if (reply.attempt != request->message.attempt) return;
   const auto asked_end = request->candidates.begin() + static_cast<std::ptrdiff_t>(request->asked);
   if (std::find(request->candidates.begin(), asked_end, reply.replica) == asked_end) return;
-  const bool answered_before =
-      std::any_of(request->answers.begin(), request->answers.end(),
-                  [&](const ReplicaReadReply& other) { return other.replica == reply.replica; });
+  const bool answered_before = algo::any_of(request->answers, [&](const ReplicaReadReply& other) {
+    return other.replica == reply.replica;
+  });
   if (answered_before || contains(request->refused, reply.replica)) return;
 
   if (reply.replica == request->candidates.front() && std::exchange(request->awaits_value, false)) {

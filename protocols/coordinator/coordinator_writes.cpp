@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
@@ -132,7 +133,7 @@ void Coordinator::Impl::follow_map() {
 void Coordinator::Impl::answer_if_held(Request& request) {
   // Those that held it by an earlier attempt's map may be no owners any more.
   const auto is_held_without = [&](NodeId absent) {
-    const auto held = std::ranges::count_if(request.holders, [&](NodeId node) {
+    const auto held = algo::count_if(request.holders, [&](NodeId node) {
       return node != absent && contains(request.owners, node) && counts(request, node);
     });
     const bool is_local = request.message.level == Consistency::local_quorum;

@@ -10,9 +10,7 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -20,6 +18,7 @@
 #include "model/ids.hpp"
 #include "model/record.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -71,8 +70,8 @@ class MissedWrites {
     writes_.erase(at);
   }
 
-  std::map<RequestId, MissedWrite> writes_;
-  std::set<std::pair<MonotonicTime, RequestId>> due_;
+  TreeMap<RequestId, MissedWrite> writes_;
+  TreeSet<std::pair<MonotonicTime, RequestId>> due_;
 };
 
 }  // namespace rejoin

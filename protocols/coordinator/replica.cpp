@@ -1,8 +1,8 @@
 #include "protocols/coordinator/replica.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/mutant.hpp"
 #include "protocols/reconcile/items.hpp"
 
@@ -41,11 +41,10 @@ void ReplicaServer::write(Address asker, const ReplicaWrite& message) {
   // Owners that the coordinator's older map does not name would miss the write for good: their
   // repair may have asked its sources already. It writes anew when it has this map, too.
   const std::vector<NodeId>& owners = cluster_.state().map->owners_of(partition);
-  const bool outdated = message.epoch < cluster_.state().map->epoch &&
-                        std::any_of(owners.begin(), owners.end(), [&](NodeId owner) {
-                          return std::find(message.owners.begin(), message.owners.end(), owner) ==
-                                 message.owners.end();
-                        });
+  const bool outdated =
+      message.epoch < cluster_.state().map->epoch && algo::any_of(owners, [&](NodeId owner) {
+        return algo::find(message.owners, owner) == message.owners.end();
+      });
   const PartitionMap& map = *cluster_.state().map;
   const bool is_mine = map.epoch < message.epoch || map.takes_writes(self_, partition);
   if (outdated || message.epoch < map.changed_at(partition) || !is_mine) {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -60,7 +62,7 @@ Absences::Report Absences::report(const ClusterState& cluster, MonotonicTime now
     const Duration age = now - each.second.since;
     if (each.second.expires < now || !is_worth_reporting(age)) continue;
     const auto names_it = [node](const auto& owners) { return contains(owners, node); };
-    if (cluster.find(node) != nullptr || std::ranges::any_of(cluster.map->owners, names_it))
+    if (cluster.find(node) != nullptr || algo::any_of(cluster.map->owners, names_it))
       out.push_back({node, age});
   }
   return out;
@@ -79,7 +81,7 @@ void Absences::merge(const Report& report, MonotonicTime now) {
 
 Absences::Report Absences::adopt(const Report& report, Term term, const ClusterState& cluster,
                                  MonotonicTime now) {
-  std::map<NodeId, Absence> adopted;
+  TreeMap<NodeId, Absence> adopted;
   for (const membership::AbsentNode& each : report)
     adopted[each.node] = {.since = start_of(each, now), .term = term};
   Report reminders;

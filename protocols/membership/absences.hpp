@@ -15,11 +15,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <vector>
 
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/messages.hpp"
 
@@ -63,9 +63,9 @@ class Absences {
   [[nodiscard]] bool is_worth_reporting(Duration age) const { return age >= window_ / 100; }
 
   Duration window_;
-  std::map<NodeId, Absence> away_;
-  std::map<NodeId, MonotonicTime> seen_;
-  std::map<NodeId, MonotonicTime> returned_;
+  TreeMap<NodeId, Absence> away_;
+  TreeMap<NodeId, MonotonicTime> seen_;
+  TreeMap<NodeId, MonotonicTime> returned_;
 };
 
 }  // namespace rejoin

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/departure.hpp"
 
 namespace rejoin {
@@ -20,10 +21,10 @@ struct Image {
   std::vector<Member> members;
   Shared<NodeMap<Incarnation>> incarnations;
   PartitionMap map;
-  std::map<std::string, std::string> settings;
-  std::map<ClientId, std::uint64_t> sessions;
-  std::map<NodeId, Admission> admissions;
-  std::map<std::uint64_t, Register> registers;
+  TreeMap<std::string, std::string> settings;
+  TreeMap<ClientId, std::uint64_t> sessions;
+  TreeMap<NodeId, Admission> admissions;
+  TreeMap<std::uint64_t, Register> registers;
 
   template <class Archive, class Self>
   static void fields(Archive& ar, Self& self) {

@@ -13,7 +13,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,6 +24,7 @@
 #include "model/fields.hpp"
 #include "model/ids.hpp"
 #include "model/partition_map.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/raft/consensus.hpp"
@@ -104,7 +104,7 @@ struct Admit {
 };
 // Each register is written if it still has the version that is given.
 struct SetRegisters {
-  std::map<std::uint64_t, Register> writes;
+  TreeMap<std::uint64_t, Register> writes;
   REJOIN_FIELDS(writes)
 };
 }  // namespace command
@@ -120,10 +120,10 @@ struct ClusterState {
   Shared<NodeMap<Member>> members{};
   Shared<NodeMap<Incarnation>> incarnations{};  // highest ever given, removed nodes included
   std::shared_ptr<const PartitionMap> map{};    // never null
-  std::map<std::string, std::string> settings{};
-  std::map<ClientId, std::uint64_t> sessions{};  // last request that took effect, by client
-  std::map<NodeId, Admission> admissions{};      // of nodes that are no members; their highest
-  std::map<std::uint64_t, Register> registers{};
+  TreeMap<std::string, std::string> settings{};
+  TreeMap<ClientId, std::uint64_t> sessions{};  // last request that took effect, by client
+  TreeMap<NodeId, Admission> admissions{};      // of nodes that are no members; their highest
+  TreeMap<std::uint64_t, Register> registers{};
 
   // Null when the node is no member.
   [[nodiscard]] const Member* find(NodeId node) const { return members->find(node); }

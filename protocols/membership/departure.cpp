@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
+
 namespace rejoin {
 
 namespace departure_detail {
@@ -59,7 +61,7 @@ std::vector<NodeId> departing_members(const ClusterState& state) {
 
 std::vector<NodeId> drained_members(const ClusterState& state) {
   std::vector<NodeId> out = departing_members(state);
-  std::erase_if(out, [&state](NodeId node) {
+  algo::erase_if(out, [&state](NodeId node) {
     const auto departure = departure_of(state, node, state.find(node)->incarnation);
     return !departure || !departure->is_drained;
   });
@@ -105,7 +107,7 @@ void resume_drain(ClusterState& state, NodeId node) {
 }
 
 bool has_replaced(const ClusterState& state, ClusterId other) {
-  return std::ranges::count(departure_detail::replaced_by(state).clusters, other) != 0;
+  return algo::count(departure_detail::replaced_by(state).clusters, other) != 0;
 }
 
 ClusterState forced_state(ClusterState state, ClusterId cluster, const Member& self) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 #include "model/operator.hpp"
@@ -61,7 +62,7 @@ std::vector<Address> Membership::targets(std::size_t most) const {
   std::vector<Address> all;
   const auto offer = [&](Address address) {
     if (all.size() == most || address == env_.self() || address.is_none()) return;
-    if (std::find(all.begin(), all.end(), address) == all.end()) all.push_back(address);
+    if (algo::find(all, address) == all.end()) all.push_back(address);
   };
   const auto offer_seeds = [&] {
     for (const Address seed : seeds_) offer(seed);
@@ -141,9 +142,9 @@ void Membership::ask_unlisted_seeds() {
   if (resolve_seeds_) seeds_ = resolve_seeds_();
   const std::vector<raft::Server>& listed = *consensus_.configuration(kClusterGroup).servers;
   std::vector<Address> unlisted = seeds_;
-  std::erase_if(unlisted, [&](Address seed) {
+  algo::erase_if(unlisted, [&](Address seed) {
     return seed == env_.self() || seed.is_none() ||
-           std::ranges::count(listed, seed, &raft::Server::address) != 0;
+           algo::count(listed, seed, &raft::Server::address) != 0;
   });
   if (!unlisted.empty()) ++number_;
   for (const Address seed : unlisted) send_request(seed, Refusal::silent);
@@ -210,8 +211,7 @@ bool Membership::on_join_reply(Address from, const JoinReply& reply) {
     const bool names_another = reply.answer == JoinAnswer::redirect && !reply.leader.is_none() &&
                                reply.leader != env_.self();
     // Only a seed's redirect is followed, so that two nodes cannot pass the request back and forth.
-    if (names_another && std::ranges::count(seeds_, from) != 0 &&
-        std::ranges::count(seeds_, reply.leader) == 0)
+    if (names_another && algo::count(seeds_, from) != 0 && algo::count(seeds_, reply.leader) == 0)
       send_request(reply.leader, Refusal::silent);
     return true;
   }
@@ -326,7 +326,7 @@ JoinReply Membership::answer(const JoinRequest& request) {
   const bool is_foreign = !request.cluster.is_none() && request.cluster != cluster;
   if (absences_ != nullptr && !is_foreign) {
     reply.absent = absences_->report(cluster_.state(), env_.now());
-    std::erase_if(reply.absent, [&](const auto& each) { return each.node == request.node; });
+    algo::erase_if(reply.absent, [&](const auto& each) { return each.node == request.node; });
   }
   if (is_foreign && !cluster.is_none()) {
     reply.answer = JoinAnswer::wrong_cluster;

@@ -27,13 +27,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "model/options.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/absences.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/detector.hpp"
@@ -189,7 +189,7 @@ class Membership final : public Component {
   bool unanswered_ = false;
   Address asked_;
   // Where nodes that asked this one are, if the applied state has them elsewhere.
-  std::map<NodeId, Address> seen_at_;
+  TreeMap<NodeId, Address> seen_at_;
   std::size_t rotation_ = 0;  // of the targets
   std::uint32_t redirects_ = 0;
   Duration backoff_{};
@@ -201,12 +201,12 @@ class Membership final : public Component {
   LogIndex admission_proposed_;
   LogIndex departure_proposed_;
   // Requests that were answered `joining`, by node: answered again as soon as something changes.
-  std::map<NodeId, membership::JoinRequest> waiting_;
+  TreeMap<NodeId, membership::JoinRequest> waiting_;
 
   // ---- Of whoever checks ----
-  std::map<NodeId, Watched> watched_;  // since their first check
-  std::uint64_t cycle_ = 0;            // since it checks
-  std::uint64_t check_number_ = 0;     // of the cycle's checks
+  TreeMap<NodeId, Watched> watched_;  // since their first check
+  std::uint64_t cycle_ = 0;           // since it checks
+  std::uint64_t check_number_ = 0;    // of the cycle's checks
   MonotonicTime next_cycle_{};
   bool cycle_due_ = false;  // the interval passed while a cycle was under way
   Shared<NodeMap<Member>> to_check_;
@@ -216,7 +216,7 @@ class Membership final : public Component {
   // ---- Of either kind of detector ----
   const DetectorSpec& detector_;
   std::unique_ptr<DetectorProtocol> protocol_;  // while this process is a member
-  std::map<NodeId, Verdict> down_since_;
+  TreeMap<NodeId, Verdict> down_since_;
   Absences* absences_ = nullptr;
   bool has_asked_absences_ = false;
 

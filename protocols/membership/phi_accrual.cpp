@@ -3,12 +3,12 @@
 // phi = -log10 P(the next heartbeat is even later) exceeds a threshold.
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <utility>
 
 #include "model/math.hpp"
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/peers.hpp"
 #include "protocols/node/dispatch.hpp"
 
@@ -219,7 +219,7 @@ class PhiAccrual final : public DetectorProtocol {
   MonotonicTime last_tick_;
   MonotonicTime excused_until_{};
   MonotonicTime backlog_until_{};  // heartbeats that waited for this process arrive all at once
-  std::map<NodeId, Peer> peers_;
+  TreeMap<NodeId, Peer> peers_;
 };
 
 std::string refuses(const MembershipOptions& /*options*/, const Params& params) {

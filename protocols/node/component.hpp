@@ -13,7 +13,6 @@
 //    component asked for.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,6 +25,7 @@
 #include "model/partition_map.hpp"
 #include "model/probes.hpp"
 #include "model/shared.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/node/audit_values.hpp"
 #include "protocols/node/sending.hpp"
 #include "protocols/node/throttle.hpp"
@@ -95,8 +95,8 @@ struct MemberDown {
 };
 // This node's part in staged rebalancing.
 struct MoveProgress {
-  Epoch durable;                        // it will never again serve by an older map
-  std::map<PartitionId, Epoch> copied;  // incoming partitions, with the epoch of their move
+  Epoch durable;                       // it will never again serve by an older map
+  TreeMap<PartitionId, Epoch> copied;  // incoming partitions, with the epoch of their move
 };
 // The leader is removing this member only to admit its next incarnation.
 struct MemberReplacing {

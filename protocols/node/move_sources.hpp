@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 
 namespace rejoin {
@@ -14,7 +15,7 @@ namespace rejoin {
 [[nodiscard]] inline std::vector<NodeId> covering_owners(std::vector<NodeId> owners,
                                                          const std::vector<NodeId>& members,
                                                          std::uint32_t replication) {
-  const std::size_t removed = std::erase_if(
+  const std::size_t removed = algo::erase_if(
       owners, [&](NodeId node) { return !std::ranges::binary_search(members, node); });
   if (removed > replication / 2) owners.clear();
   return owners;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin {
@@ -38,8 +39,8 @@ void Throttle::arm() {
 }
 
 void Throttle::on_timer() {
-  const auto next = std::ranges::find_if(
-      waiters_, [this](const Waiter& each) { return ready_at(each) <= env_.now(); });
+  const auto next =
+      algo::find_if(waiters_, [this](const Waiter& each) { return ready_at(each) <= env_.now(); });
   if (next != waiters_.end()) {
     const Waiter waiter = std::move(*next);
     const auto is_same_queue = [&waiter](const Waiter& each) {

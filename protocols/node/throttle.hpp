@@ -13,9 +13,9 @@
 #include <algorithm>
 #include <deque>
 #include <functional>
-#include <map>
 
 #include "model/env.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -68,7 +68,7 @@ class Throttle {
   Env& env_;
   std::uint64_t bytes_per_s_;
   Debt own_;
-  std::map<Address, Debt> peers_;
+  TreeMap<Address, Debt> peers_;
   std::deque<Waiter> waiters_;
   // Requests are spaced by the cost of the last answer, because theirs is not known yet.
   Duration spacing_ = cost_of(chunk_bytes_max(bytes_per_s_));

@@ -1,8 +1,8 @@
 #include "protocols/partitioning/decommission.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/records/node_list.hpp"
 #include "model/system.hpp"
@@ -39,7 +39,7 @@ void Decommission::on_timer(TimerId timer) {
     const auto is_same = [&order](const Pending& each) {
       return each.order.signal() == order.signal();
     };
-    if (std::ranges::none_of(orders_, is_same)) orders_.push_back({.order = order});
+    if (algo::none_of(orders_, is_same)) orders_.push_back({.order = order});
   }
   advance();
 }
@@ -155,8 +155,7 @@ bool Decommission::is_drained(NodeId node) const {
   if (!parts_.partitioning.has_moved_off(node)) return false;
   if (parts_.partitioning.moves_in_stages()) return true;
   const auto has_copied = [this](NodeId each) { return contains(copied_, each); };
-  return copied_epoch_ == state().map->epoch &&
-         std::ranges::all_of(staying_members(state()), has_copied);
+  return copied_epoch_ == state().map->epoch && algo::all_of(staying_members(state()), has_copied);
 }
 
 void Decommission::report_copies() {

@@ -4,8 +4,10 @@
 #include <iterator>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/departure.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/partitioning/hooks.hpp"
@@ -105,7 +107,7 @@ void Partitioning::on_leader_changed(const local::LeaderChanged& changed) {
   if (!bus_.is_audited() || !leading_ || !options_.rebalance_on_leadership) return;
   const auto is_gone = [this](NodeId owner) { return cluster_.state().find(owner) == nullptr; };
   for (const std::vector<NodeId>& owners : cluster_.state().map->owners) {
-    bus_.audit(std::ranges::none_of(owners, is_gone) || is_staged_ || scheduled_ || proposed_ ||
+    bus_.audit(algo::none_of(owners, is_gone) || is_staged_ || scheduled_ || proposed_ ||
                    refused_for_ || !consensus_.leads(kClusterGroup),
                "a leader replaces a map that names a removed node",
                AUDIT_VALUES(owners, cluster_.state().map->epoch));
@@ -133,7 +135,7 @@ void Partitioning::on_cluster_changed(const local::ClusterChanged& changed) {
     forget_explained(*changed.new_map);
   }
   // Only members report, and a move may have waited for this node since before its eviction.
-  if (is_staged_ && std::ranges::count(changed.joined, self_) != 0) report_progress();
+  if (is_staged_ && algo::count(changed.joined, self_) != 0) report_progress();
   const bool members_changed = !changed.joined.empty() || !changed.removed.empty();
   if (members_changed) target_.reset();
   if (leading_ && (members_changed || changed.old_map != nullptr)) {
@@ -181,7 +183,7 @@ void Partitioning::rebalance() {
       proposed_ && proposed_in_ == term && consensus_.applied(kClusterGroup) < *proposed_;
   if (is_under_way) return schedule(kRetry);
   proposed_.reset();
-  std::erase_if(reserved_until_, [this](const auto& each) { return each.second <= env_.now(); });
+  algo::erase_if(reserved_until_, [this](const auto& each) { return each.second <= env_.now(); });
   if (!membership_settled() || !reserved_until_.empty()) return schedule(kRetry);
   const ClusterState& state = cluster_.state();
   const std::vector<NodeId> members = state.member_ids();
@@ -225,7 +227,7 @@ bool Partitioning::has_moved_off(NodeId node) const {
     if (!map.takes_writes(node, p)) continue;
     // In a cluster with fewer members than replicas, nobody takes its place.
     const auto is_owner = [&](NodeId each) { return map.owns(each, p); };
-    if (map.move_of(p) != nullptr || !std::ranges::all_of(target_->owners_of(p), is_owner)) {
+    if (map.move_of(p) != nullptr || !algo::all_of(target_->owners_of(p), is_owner)) {
       return false;
     }
   }
@@ -259,7 +261,7 @@ void Partitioning::take_step(const std::vector<NodeId>& members) {
   if (bus_.is_audited()) audit_step(bus_, input, step.map ? *step.map : map);
   for (PartitionId p(0); bus_.gives_reasons() && !step.map && p.value < map.partition_count();
        p = p.next()) {
-    std::set<NodeId> nodes(map.owners_of(p).begin(), map.owners_of(p).end());
+    TreeSet<NodeId> nodes(map.owners_of(p).begin(), map.owners_of(p).end());
     nodes.insert(target_->owners_of(p).begin(), target_->owners_of(p).end());
     if (map.move_of(p) != nullptr || nodes.size() != map.owners_of(p).size())
       bus_.publish(fact::Waiting{fact::Waiting::For::move, {}, p, {nodes.begin(), nodes.end()}});
@@ -280,13 +282,13 @@ bool Partitioning::is_stalled(PartitionId partition) const {
   };
   if (roles_->lacks_primary && roles_->lacks_primary(partition, can_vote)) return true;
   const std::vector<NodeId>& owners = cluster_.state().map->owners_of(partition);
-  return roles_->vote && 2 * std::ranges::count_if(owners, can_vote) <= std::ssize(owners);
+  return roles_->vote && 2 * algo::count_if(owners, can_vote) <= std::ssize(owners);
 }
 
 // The partitions that should move, and have been unable to for longer than an election takes.
-std::set<PartitionId> Partitioning::review_stalls() {
+TreeSet<PartitionId> Partitioning::review_stalls() {
   const PartitionMap& map = *cluster_.state().map;
-  std::set<PartitionId> out;
+  TreeSet<PartitionId> out;
   for (PartitionId p(0); target_ && p.value < map.partition_count(); p = p.next()) {
     const bool is_in_place = map.move_of(p) == nullptr &&
                              std::ranges::is_permutation(map.owners_of(p), target_->owners_of(p));
@@ -340,7 +342,7 @@ void Partitioning::report_progress() {
   report_stops();
   const PartitionMap& map = *cluster_.state().map;
   const Member* const self = cluster_.state().find(self_);
-  const bool is_involved = std::ranges::any_of(
+  const bool is_involved = algo::any_of(
       map.moves, [&](const Move& move) { return map.takes_writes(self_, move.partition); });
   if (self == nullptr || !is_involved) return;
   env_.arm(kReportTimer, env_.now() + kReportAgain);
@@ -391,7 +393,7 @@ void Partitioning::run_hooks(const PartitionMap& before, const PartitionMap& aft
 // A map that names a node has taken account of its coming, one that does not, of its going.
 void Partitioning::forget_explained(const PartitionMap& after) {
   if (after.names(self_)) came_.reset();
-  std::erase_if(removed_, [&after](NodeId node) { return !after.names(node); });
+  algo::erase_if(removed_, [&after](NodeId node) { return !after.names(node); });
 }
 
 }  // namespace rejoin

@@ -16,14 +16,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "model/options.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/node/replica_roles.hpp"
@@ -39,7 +38,7 @@ struct MoveReport {
   NodeId node;
   Incarnation incarnation;
   Epoch durable;
-  std::map<PartitionId, Epoch> copied;
+  TreeMap<PartitionId, Epoch> copied;
   REJOIN_FIELDS(node, incarnation, durable, copied)
 };
 // ReplicaRoles::stopped, for the leader. It is repeated for as long as it holds.
@@ -82,7 +81,7 @@ class Partitioning final : public Component {
   [[nodiscard]] std::vector<NodeId> placed_members() const;
   void take_step(const std::vector<NodeId>& members);
   [[nodiscard]] bool is_stalled(PartitionId partition) const;
-  [[nodiscard]] std::set<PartitionId> review_stalls();
+  [[nodiscard]] TreeSet<PartitionId> review_stalls();
   void propose(const ClusterCommand& command);
   [[nodiscard]] bool on_report(Address from, const partitioning::MoveReport& report);
   [[nodiscard]] bool on_stops(Address from, const partitioning::StopReport& report);
@@ -106,24 +105,24 @@ class Partitioning final : public Component {
   // ---- Of the leader ----
   bool leading_ = false;
   bool scheduled_ = false;
-  std::map<NodeId, MonotonicTime> reserved_until_;  // the places of members that are being replaced
+  TreeMap<NodeId, MonotonicTime> reserved_until_;  // the places of members that are being replaced
   std::optional<LogIndex> proposed_;  // a map that was taken in proposed_in_, not applied yet
   Term proposed_in_;
   // The members for which a shortage was published.
   std::optional<std::vector<NodeId>> refused_for_;
   std::optional<PartitionMap> target_;  // of staged rebalancing, for the current members
-  std::map<NodeId, local::MoveProgress> progress_;
-  std::map<PartitionId, MonotonicTime> stalled_since_;
-  std::map<std::pair<NodeId, PartitionId>, MonotonicTime> stop_reported_at_;
+  TreeMap<NodeId, local::MoveProgress> progress_;
+  TreeMap<PartitionId, MonotonicTime> stalled_since_;
+  TreeMap<std::pair<NodeId, PartitionId>, MonotonicTime> stop_reported_at_;
 
   // ---- Of every node ----
   bool has_baseline_ = false;
-  std::set<NodeId> down_;  // by this node's failure detector
+  TreeSet<NodeId> down_;  // by this node's failure detector
   local::MoveProgress own_progress_;
   std::uint32_t reports_ = 0;
   // Since a map took account of it: how this node came, if it did, and the members that went.
   std::optional<fact::ChangeReason> came_;
-  std::set<NodeId> removed_;
+  TreeSet<NodeId> removed_;
 };
 
 }  // namespace rejoin

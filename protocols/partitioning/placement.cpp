@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin {
@@ -51,7 +52,7 @@ tl::expected<PartitionMap, std::string> make_map(Epoch epoch, const Partitioning
   // Equal ids are the same member: no ties that could be seen.
   std::sort(members.begin(), members.end());
   members.erase(std::unique(members.begin(), members.end()), members.end());
-  std::erase_if(members, [&layout](NodeId node) { return layout.of(node).capacity == 0; });
+  algo::erase_if(members, [&layout](NodeId node) { return layout.of(node).capacity == 0; });
   const bool is_short = members.size() < options.replication;
   if (members.empty() || (is_short && options.shortage == MapShortage::refuse)) {
     return tl::unexpected("not enough nodes: " + std::to_string(members.size()) + " of " +

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "protocols/node/move_sources.hpp"
 
@@ -45,9 +46,8 @@ class Planner {
     for (const bool is_urgent : {true, false}) {
       for (std::uint32_t p = 0; p < next_.partition_count(); ++p) begin(PartitionId(p), is_urgent);
     }
-    // A partition has one move: no ties.
-    std::ranges::sort(next_.moves, {}, &Move::partition);
-    if (std::ranges::count(next_.changed, next_.epoch) != 0) out_.map = std::move(next_);
+    algo::stable_sort(next_.moves, {}, &Move::partition);
+    if (algo::count(next_.changed, next_.epoch) != 0) out_.map = std::move(next_);
     return std::move(out_);
   }
 
@@ -67,7 +67,7 @@ class Planner {
                                                          in_.members, in_.options.replication);
     const auto is_down = [this](NodeId node) { return in_.down.contains(node); };
     return !in_.stalled.contains(move.partition) && is_member(move.to) && !is_down(move.to) &&
-           !sources.empty() && std::ranges::none_of(sources, is_down);
+           !sources.empty() && algo::none_of(sources, is_down);
   }
 
   // The exception to invariant 2. A voter that never returns would still count towards a majority.
@@ -75,10 +75,10 @@ class Planner {
     std::vector<NodeId>& owners = next_.owners[p.value];
     const auto is_owner = [&](NodeId node) { return contains(owners, node); };
     if (in_.map.move_of(p) != nullptr || in_.stalled.contains(p) ||
-        !std::ranges::all_of(in_.target.owners_of(p), is_owner))
+        !algo::all_of(in_.target.owners_of(p), is_owner))
       return;
     const auto is_departed = [this](NodeId node) { return contains(in_.departed, node); };
-    if (std::erase_if(owners, is_departed) != 0) next_.changed[p.value] = next_.epoch;
+    if (algo::erase_if(owners, is_departed) != 0) next_.changed[p.value] = next_.epoch;
   }
 
   // The exception to invariant 3. The partition then gains replicas one at a time.
@@ -86,7 +86,7 @@ class Planner {
     const auto is_departed = [this](NodeId node) { return contains(in_.departed, node); };
     const auto has_lost_majority = [&](const std::vector<NodeId>& owners) {
       // After one write-off, the few owners that are left may depart too.
-      const auto departed = std::ranges::count_if(owners, is_departed);
+      const auto departed = algo::count_if(owners, is_departed);
       return std::cmp_greater(departed, in_.options.replication / 2) ||
              (departed != 0 && departed == std::ssize(owners));
     };
@@ -96,7 +96,7 @@ class Planner {
     if (!has_lost_majority(owners) &&
         !(has_old_owners && has_lost_majority(replaced(owners, move->to, move->from))))
       return;
-    std::erase_if(owners, is_departed);
+    algo::erase_if(owners, is_departed);
     if (owners.empty()) owners = in_.target.owners_of(p);
     next_.changed[p.value] = next_.epoch;
   }
@@ -111,7 +111,7 @@ class Planner {
       // Epochs of leaders shut out a former owner, so the move need not wait for its fence.
       const bool is_waived =
           in_.has_leaders && !is_member(move.from) && (old.empty() || in_.stalled.contains(p));
-      if (!is_waived && (old.empty() || !std::ranges::all_of(old, is_fenced)))
+      if (!is_waived && (old.empty() || !algo::all_of(old, is_fenced)))
         return next_.moves.push_back(move);
     } else if (in_.target.owns(move.to, p) && !in_.target.owns(move.from, p) && can_copy(move)) {
       const auto& copied = progress_of(move.to).copied;

@@ -21,13 +21,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "model/options.hpp"
 #include "model/partition_map.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/partitioning/layout.hpp"
 
@@ -38,12 +37,12 @@ struct RebalanceInput {
   const PartitionMap& map;
   const PartitionMap& target;
   const std::vector<NodeId>& members;  // ascending
-  const std::set<NodeId>& down;
-  const std::map<NodeId, local::MoveProgress>& progress;
+  const TreeSet<NodeId>& down;
+  const TreeMap<NodeId, local::MoveProgress>& progress;
   const Layout& layout;
   const PartitioningOptions& options;
-  std::vector<NodeId> departed{};   // taken out for good by an operator
-  std::set<PartitionId> stalled{};  // without a leader, from which a new owner could copy
+  std::vector<NodeId> departed{};  // taken out for good by an operator
+  TreeSet<PartitionId> stalled{};  // without a leader, from which a new owner could copy
   bool has_leaders = false;
   bool replicas_vote = false;
 };

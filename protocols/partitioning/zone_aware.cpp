@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <numeric>
 #include <string>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "model/listing.hpp"
 #include "model/random.hpp"
 #include "model/records/node_list.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/partitioning/zone_aware/min_cost_flow.hpp"
 
@@ -51,7 +51,7 @@ class Problem {
         partitions_(input.partitions) {
     const std::string& level = params.get<std::string>("level");
     const std::size_t kind = level == "region" ? 0 : level == "zone" ? 1 : 2;
-    std::map<std::uint32_t, Zone> by_domain;
+    TreeMap<std::uint32_t, Zone> by_domain;
     for (std::uint32_t i = 0; i < input.members.size(); ++i) {
       by_domain[input.layout.of(input.members[i]).domains[kind]].nodes.push_back(i);
     }

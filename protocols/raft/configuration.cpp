@@ -1,8 +1,8 @@
 // Single-server changes of the configuration: dissertation 4.1, 4.2, and Ongaro's correction
 // ("bug in single-server membership changes", raft-dev, 10 July 2015).
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 #include "protocols/raft/core.hpp"
@@ -65,7 +65,7 @@ Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Byt
     }
     put_server(next, server);
   } else {
-    std::erase_if(next.servers.edit(), [&](const Server& s) { return s.node == change.remove; });
+    algo::erase_if(next.servers.edit(), [&](const Server& s) { return s.node == change.remove; });
   }
   if (next == configuration()) return {.index = {}, .refusal = Refusal::no_change};
   if (next.voter_count() == 0) return {.index = {}, .refusal = Refusal::last_voter};

@@ -1,12 +1,12 @@
 #include "protocols/raft/consensus.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 
 namespace rejoin::raft {
 
 std::size_t Configuration::voter_count() const {
-  return static_cast<std::size_t>(std::count_if(servers.begin(), servers.end(),
-                                                [](const Server& server) { return server.voter; }));
+  return static_cast<std::size_t>(
+      algo::count_if(servers, [](const Server& server) { return server.voter; }));
 }
 
 std::string_view to_name(Refusal refusal) {

@@ -17,7 +17,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -26,6 +25,7 @@
 #include "model/options.hpp"
 #include "model/probes.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/node/send_window.hpp"
 #include "protocols/raft/consensus.hpp"
 #include "protocols/raft/entry_log.hpp"
@@ -455,7 +455,7 @@ class Core {
   std::deque<Unsynced> unsynced_;
 
   // Candidate.
-  std::map<NodeId, bool> votes_;
+  TreeMap<NodeId, bool> votes_;
   std::uint32_t campaign_attempt_ = 0;
 
   // Leader.
@@ -470,8 +470,8 @@ class Core {
   const Liveness* liveness_ = nullptr;  // null in any other group
   DynamicOptions dynamic_;
   // By client, which has one read at a time: as the leader, and as a follower.
-  std::map<ClientId, FollowerRead> follower_reads_;
-  std::map<ClientId, ReadIndexResponse> own_reads_;
+  TreeMap<ClientId, FollowerRead> follower_reads_;
+  TreeMap<ClientId, ReadIndexResponse> own_reads_;
   MonotonicTime promised_until_{};  // a leader may hold a lease by this server's answer
   bool quiescent_ = false;
   LogIndex commit_heard_;  // in the last heartbeat

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/raft/raft.hpp"
 
@@ -159,7 +160,7 @@ void Raft::give_turns() {
       drain(id, g);
     }
   }
-  std::erase_if(snapshot_queues_, [](const auto& each) { return each.second.empty(); });
+  algo::erase_if(snapshot_queues_, [](const auto& each) { return each.second.empty(); });
 }
 
 void Raft::wake(GroupId id) {

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "protocols/raft/file_names.hpp"
 #include "protocols/raft/raft.hpp"
 
@@ -58,7 +59,7 @@ DiskFile founding_log_file(const std::vector<FoundedGroup>& groups, ByteView sta
 // election then commits the whole log.
 DiskFile forced_log_file(ByteView file, NodeId self, const std::vector<GroupId>& groups,
                          ByteView state, Term new_term) {
-  std::map<GroupId, GroupLog> logs = recover_log(file).groups;
+  TreeMap<GroupId, GroupLog> logs = recover_log(file).groups;
   std::vector<Record> records;
   // The fixed groups stay as they are, in case of a crash before their snapshots are replaced.
   for (const auto& [id, log] : logs) {

@@ -4,6 +4,7 @@
 // loss then stops the group. The joint configuration survives whatever both of its halves survive.
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "protocols/raft/core.hpp"
 
@@ -37,7 +38,7 @@ void Core::leave_joint() {
     return;
   }
   Configuration next{.servers = configuration().servers};
-  std::erase_if(next.servers.edit(), [&staying](const Server& server) {
+  algo::erase_if(next.servers.edit(), [&staying](const Server& server) {
     return server.voter && !contains(staying, server.node);
   });
   append_configuration(std::move(next), {});

@@ -2,13 +2,15 @@
 
 #include <utility>
 
+#include "model/tree_map.hpp"
+
 namespace rejoin::raft {
 
 namespace {
 
 using wal::FileKind;
 
-bool replay(std::map<GroupId, GroupLog>& groups, const record::HardState& r) {
+bool replay(TreeMap<GroupId, GroupLog>& groups, const record::HardState& r) {
   GroupLog& group = groups[r.group];
   if (r.term < group.term) return false;
   group.term = r.term;
@@ -16,7 +18,7 @@ bool replay(std::map<GroupId, GroupLog>& groups, const record::HardState& r) {
   return true;
 }
 
-bool replay(std::map<GroupId, GroupLog>& groups, const record::Append& r) {
+bool replay(TreeMap<GroupId, GroupLog>& groups, const record::Append& r) {
   GroupLog& group = groups[r.group];
   if (!well_formed(r.entry) || r.entry.index.is_none()) return false;
   // The first entry after a founding snapshot has no mark before it.
@@ -29,14 +31,14 @@ bool replay(std::map<GroupId, GroupLog>& groups, const record::Append& r) {
   return true;
 }
 
-bool replay(std::map<GroupId, GroupLog>& groups, const record::Truncate& r) {
+bool replay(TreeMap<GroupId, GroupLog>& groups, const record::Truncate& r) {
   GroupLog& group = groups[r.group];
   if (r.from <= group.log.start_index() || r.from > group.log.last_index()) return false;
   group.log.truncate(r.from);
   return true;
 }
 
-bool replay(std::map<GroupId, GroupLog>& groups, const record::SnapshotMark& r) {
+bool replay(TreeMap<GroupId, GroupLog>& groups, const record::SnapshotMark& r) {
   GroupLog& group = groups[r.group];
   if (group.log.contains(r.index, r.term)) {
     group.log.compact(r.index);
@@ -47,7 +49,7 @@ bool replay(std::map<GroupId, GroupLog>& groups, const record::SnapshotMark& r) 
   return true;
 }
 
-bool replay(std::map<GroupId, GroupLog>& groups, const record::Replica& r) {
+bool replay(TreeMap<GroupId, GroupLog>& groups, const record::Replica& r) {
   GroupLog& group = groups[r.group];
   if (r.incarnation.is_none() || r.incarnation < group.replica.incarnation) return false;
   group = GroupLog();
@@ -55,7 +57,7 @@ bool replay(std::map<GroupId, GroupLog>& groups, const record::Replica& r) {
   return true;
 }
 
-bool replay(std::map<GroupId, GroupLog>& groups, const record::SnapshotImage& r) {
+bool replay(TreeMap<GroupId, GroupLog>& groups, const record::SnapshotImage& r) {
   groups[r.group].image = r.encoded;
   return true;
 }

@@ -20,7 +20,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +29,7 @@
 
 #include <tl/expected.hpp>
 
+#include "model/tree_map.hpp"
 #include "protocols/log/recovery.hpp"
 #include "protocols/raft/entry_log.hpp"
 #include "protocols/raft/messages.hpp"
@@ -129,7 +129,7 @@ struct GroupLog {
 };
 
 struct RecoveredLog {
-  std::map<GroupId, GroupLog> groups;
+  TreeMap<GroupId, GroupLog> groups;
   std::optional<wal::Damage> damage;
 };
 

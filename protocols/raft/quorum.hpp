@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "protocols/raft/consensus.hpp"
 
 namespace rejoin::raft {
@@ -23,7 +24,7 @@ template <class Predicate>
                              Predicate agrees) {
   if (!configuration.is_joint()) return is_majority(voters, agrees);
   const auto has_majority = [&agrees](const std::vector<NodeId>& half) {
-    return 2 * std::ranges::count_if(half, agrees) > std::ssize(half);
+    return 2 * algo::count_if(half, agrees) > std::ssize(half);
   };
   return has_majority(configuration.outgoing) && has_majority(configuration.incoming);
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 #include "protocols/audit/timers.hpp"
@@ -229,7 +230,7 @@ bool Raft::receive_other(Address from, MessageKind kind, ByteView body) {
                   &Raft::on_node_heartbeat>(*this, from, kind, body);
 }
 
-[[gnu::flatten]] void Raft::on_timer(TimerId timer) {
+REJOIN_FLATTEN void Raft::on_timer(TimerId timer) {
   if (timer.value == id_of(kNoGroup, Id::links)) {
     if (halted_) return;
     if (env_.now() >= next_node_heartbeats_) send_node_heartbeats();
@@ -466,8 +467,8 @@ void Raft::send_now(Address to, const Outgoing& out, Purpose purpose) {
 // A stream would hold heartbeats back behind what it has lost, for longer than an election timeout.
 // So those of many groups take as many datagrams as they need.
 template <class Frame>
-[[gnu::flatten]] void Raft::send_frame(Frame& frame,
-                                       std::span<const typename Beats<Frame>::Addressed> due) {
+REJOIN_FLATTEN void Raft::send_frame(Frame& frame,
+                                     std::span<const typename Beats<Frame>::Addressed> due) {
   if (due.size() > kBeatsMax) {
     send_frame(frame, due.first(due.size() / 2));
     return send_frame(frame, due.subspan(due.size() / 2));
@@ -495,7 +496,7 @@ void Raft::send_beats(Beats<Frame>& beats) {
     send_frame(beats.frame, due);
     return due.clear();
   }
-  if (!std::ranges::is_sorted(due, {}, kTo)) std::ranges::stable_sort(due, {}, kTo);
+  if (!std::ranges::is_sorted(due, {}, kTo)) algo::stable_sort(due, {}, kTo);
   for (auto first = due.begin(), end = first; first != due.end(); first = end) {
     while (++end != due.end() && end->first == first->first) {}
     send_frame(beats.frame, {first, end});

@@ -25,12 +25,13 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <vector>
 
 #include "model/env.hpp"
+#include "model/fields.hpp"
 #include "model/options.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/audit/raft_steps.hpp"
 #include "protocols/log/durable_queue.hpp"
 #include "protocols/node/component.hpp"
@@ -196,8 +197,8 @@ class Raft final : public Component, public Consensus {
   template <class M>
   [[nodiscard]] bool receive(Address from, M&& message);
   template <class Frame>
-  [[nodiscard, gnu::flatten, gnu::noinline]] bool receive_beats(Address from, ByteView body,
-                                                                Frame& frame);
+  [[nodiscard, gnu::noinline]] REJOIN_FLATTEN bool receive_beats(Address from, ByteView body,
+                                                                 Frame& frame);
   [[nodiscard, gnu::noinline]] bool receive_other(Address from, MessageKind kind, ByteView body);
   template <class M>
   [[nodiscard]] bool deliver(Address from, GroupId id, const M& message);
@@ -225,7 +226,7 @@ class Raft final : public Component, public Consensus {
   bool evicted_ = false;
   std::optional<MonotonicTime> armed_;
   MonotonicTime due_ = kForever;  // the earliest deadline of the groups that this event drained
-  std::set<std::pair<MonotonicTime, GroupId>> deadlines_;   // as of the last timer
+  TreeSet<std::pair<MonotonicTime, GroupId>> deadlines_;    // as of the last timer
   std::vector<GroupId> changed_timers_;                     // since then
   std::vector<std::pair<std::uint64_t, GroupId>> expired_;  // by rank; keeps its memory
   std::uint64_t wakings_ = 0;
@@ -237,11 +238,11 @@ class Raft final : public Component, public Consensus {
   MonotonicTime next_node_heartbeats_{};
   // By the address in the configuration: where a server of a fixed group has been seen since.
   // A late message can leave a wrong entry, so it applies only to that incarnation.
-  std::map<Address, Server> moved_;
+  TreeMap<Address, Server> moved_;
   wal::TailCheck tail_check_;
   NodeLinks links_;
-  std::map<NodeId, std::vector<GroupId>> snapshot_queues_;  // by receiver, oldest first
-  bool links_are_stale_ = false;                            // a configuration may have changed
+  TreeMap<NodeId, std::vector<GroupId>> snapshot_queues_;  // by receiver, oldest first
+  bool links_are_stale_ = false;                           // a configuration may have changed
   std::uint32_t process_ = 0;  // see NodeHeartbeat; 0 until the first group is opened
   Beats<Heartbeats> beats_;
   Beats<HeartbeatResponses> beat_answers_;

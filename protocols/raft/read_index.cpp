@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 #include "protocols/raft/core.hpp"
@@ -119,13 +120,13 @@ bool Core::read_index_response(const ReadIndexResponse& m) {
 }
 
 void Core::release_reads() {
-  std::erase_if(follower_reads_, [this](const auto& each) {
+  algo::erase_if(follower_reads_, [this](const auto& each) {
     const FollowerRead& read = each.second;
     if (confirmed() < read.stamp) return false;
     send(read.from, ReadIndexResponse{answer_to(read.request.header), read.request.read, commit_});
     return true;
   });
-  std::erase_if(own_reads_, [this](const auto& each) {
+  algo::erase_if(own_reads_, [this](const auto& each) {
     if (commit_ < each.second.index) return false;
     output_.readable.push_back(each.second.read);
     return true;

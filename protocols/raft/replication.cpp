@@ -3,6 +3,7 @@
 #include <functional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 #include "protocols/node/sending.hpp"
@@ -64,9 +65,9 @@ bool Core::contradicts_committed(const AppendEntries& m) const {
   const auto differs = [this](LogIndex index, Term term) {
     return index <= commit_ && log_.term_at(index).value_or(term) != term;
   };
-  return differs(m.prev_index, m.prev_term) ||
-         std::any_of(m.entries.begin(), m.entries.end(),
-                     [&](const Entry& entry) { return differs(entry.index, entry.term); });
+  return differs(m.prev_index, m.prev_term) || algo::any_of(m.entries, [&](const Entry& entry) {
+           return differs(entry.index, entry.term);
+         });
 }
 
 bool Core::append_entries(Address from, const AppendEntries& m) {
@@ -305,7 +306,7 @@ void Core::send_entries(Progress& peer) {
   const bool is_backlog = purpose == Purpose::repair && peer.mode == Progress::Mode::replicate &&
                           (last < log_.last_index() || !peer.in_flight.empty());
   const bool in_order = bytes > kDatagramBytesMax || is_backlog || prev < peer.resent_until ||
-                        std::ranges::any_of(peer.in_flight, &Progress::InFlight::in_order);
+                        algo::any_of(peer.in_flight, &Progress::InFlight::in_order);
   if (!m.entries.empty()) {
     peer.in_flight.push_back({last, round_, in_order, bytes});
     if (peer.mode == Progress::Mode::replicate) peer.next = last.next();
@@ -323,7 +324,7 @@ bool Core::is_lost(const Progress& peer, std::uint64_t round) const {
   // waits behind the first. So it is waited for, twice as long each time.
   const auto election = static_cast<std::uint64_t>(options_.election.max / options_.heartbeat);
   const std::uint64_t patience = election << std::min(peer.stream_resends, kPatienceDoublings);
-  return std::any_of(peer.in_flight.begin(), peer.in_flight.end(), [&](const auto& sent) {
+  return algo::any_of(peer.in_flight, [&](const auto& sent) {
     return sent.round + (sent.in_order ? patience : 0) < round;
   });
 }
@@ -332,7 +333,7 @@ bool Core::is_lost(const Progress& peer, std::uint64_t round) const {
 void Core::resend(Progress& peer, LogIndex syncing) {
   output_.probes.add("raft: entries sent again");
   ++peer.resends;
-  if (std::ranges::any_of(peer.in_flight, &Progress::InFlight::in_order)) ++peer.stream_resends;
+  if (algo::any_of(peer.in_flight, &Progress::InFlight::in_order)) ++peer.stream_resends;
   peer.in_flight.clear();
   if (peer.mode == Progress::Mode::snapshot) {
     // The stream may only be slow. A probe behind the chunks finds out without sending them again.
@@ -534,7 +535,7 @@ bool Core::quorum_is_heard(Duration within) const {
 void Core::advance_commit() {
   const LogIndex held = reached_by_quorum(configuration(), voters(), [this](NodeId node) {
     if (MUTANT("raft-joint-commit-incoming") && configuration().is_joint() &&
-        std::ranges::count(configuration().incoming, node) == 0)
+        algo::count(configuration().incoming, node) == 0)
       return log_.last_index();
     const Progress* const peer = peers_.find(node);
     // Invariant 3: the leader's own copy counts once it is durable, and only if it is a voter

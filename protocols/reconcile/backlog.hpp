@@ -11,9 +11,9 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 
 #include "model/record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::reconcile {
 
@@ -47,7 +47,7 @@ class Backlog {
   std::uint64_t capacity_bytes_;
   std::uint64_t used_bytes_ = 0;
   std::uint64_t floor_ = 0;
-  std::map<std::uint64_t, Change> changes_;
+  TreeMap<std::uint64_t, Change> changes_;
 };
 
 }  // namespace rejoin::reconcile

@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin::reconcile {
@@ -17,7 +18,7 @@ bool ascend_within(const std::vector<Key>& keys, const KeyRange& range) {
 
 // Both ascend.
 bool none_among(const std::vector<Key>& keys, const std::vector<Key>& others) {
-  return std::none_of(keys.begin(), keys.end(), [&others](const Key& key) {
+  return algo::none_of(keys, [&others](const Key& key) {
     return std::binary_search(others.begin(), others.end(), key);
   });
 }

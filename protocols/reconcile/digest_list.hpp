@@ -19,12 +19,12 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <optional>
 #include <vector>
 
 #include <tl/expected.hpp>
 
+#include "model/tree_map.hpp"
 #include "protocols/reconcile/items.hpp"
 
 namespace rejoin::reconcile {
@@ -104,7 +104,7 @@ class DigestListExchange {
   std::uint32_t rounds_ = 0;
   std::uint32_t number_ = 0;
   std::deque<KeyRange> left_;  // not yet asked about
-  std::map<std::uint32_t, Open> open_;
+  TreeMap<std::uint32_t, Open> open_;
   Differences result_;
 };
 

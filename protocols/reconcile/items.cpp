@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/wire.hpp"
 
@@ -104,7 +105,7 @@ void sort_by_key(std::vector<Item>& items) {
   const auto less = [](const Item& a, const Item& b) { return a.key < b.key; };
   // Often they already are in order.
   if (std::is_sorted(items.begin(), items.end(), less)) return;
-  std::stable_sort(items.begin(), items.end(), less);
+  algo::stable_sort(items, less);
 }
 
 }  // namespace rejoin::reconcile

@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 
@@ -13,7 +14,7 @@ namespace {
 
 // What a part holds by digests, and whether its columns agree on it.
 std::optional<Refusal> check_digests(const MerkleAnswer& answer, std::size_t fanout) {
-  const auto nodes = static_cast<std::size_t>(std::ranges::count(answer.forms, std::uint64_t{0}));
+  const auto nodes = static_cast<std::size_t>(algo::count(answer.forms, std::uint64_t{0}));
   const std::size_t children = nodes * fanout;
   if (answer.present.size() != (children + 7) / 8) return Refusal::bad_counts;
   std::size_t present = 0;
@@ -173,7 +174,7 @@ void MerkleExchange::take_part(Asked& asked, const MerkleAnswer& answer) const {
     }
   }
   std::size_t present = 0;
-  const auto nodes = static_cast<std::size_t>(std::ranges::count(answer.forms, std::uint64_t{0}));
+  const auto nodes = static_cast<std::size_t>(algo::count(answer.forms, std::uint64_t{0}));
   for (std::size_t child = 0; child < nodes * shape_.fanout; ++child) {
     const bool here = (answer.present[child / 8] >> child % 8 & 1U) != 0;
     asked.digests.push_back(here ? SetDigest(hash_at(answer.digests, present++)) : SetDigest());
@@ -216,7 +217,7 @@ std::vector<MerkleRequest> MerkleExchange::next_level(const MerkleTree& tree) {
   ++rounds_;
   // Answers may have been completed in any order.
   std::vector<std::uint32_t> nodes = std::exchange(differing_, {});
-  std::stable_sort(nodes.begin(), nodes.end());
+  algo::stable_sort(nodes);
   const auto few = [&](std::uint32_t node) {
     return level_ == shape_.depth || tree.at({level_, node}).items <= options_.leaf_budget;
   };

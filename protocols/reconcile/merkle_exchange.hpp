@@ -29,7 +29,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -37,6 +36,7 @@
 
 #include <tl/expected.hpp>
 
+#include "model/tree_map.hpp"
 #include "protocols/reconcile/merkle_tree.hpp"
 
 namespace rejoin::reconcile {
@@ -178,7 +178,7 @@ class MerkleExchange {
   std::uint32_t rounds_ = 0;
   std::uint32_t level_ = 0;   // of the open requests
   std::uint32_t number_ = 0;  // of the next request
-  std::map<std::uint32_t, Asked> open_;
+  TreeMap<std::uint32_t, Asked> open_;
   std::vector<std::uint32_t> differing_;  // nodes of the next level
   Differences result_;
 };

@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/reconcile/merkle_exchange.hpp"
 
@@ -48,7 +49,7 @@ class Lists {
     for (std::size_t n = 0; n < found.size(); ++n) {
       order.emplace_back(mine.tree.ancestor(mine.tree.leaf_of(found[n].key), level), n);
     }
-    std::stable_sort(order.begin(), order.end());
+    algo::stable_sort(order);
     nodes_.reserve(order.size());
     items_.reserve(order.size());
     for (const auto& [node, n] : order) {

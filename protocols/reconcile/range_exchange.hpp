@@ -18,11 +18,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <vector>
 
 #include <tl/expected.hpp>
 
+#include "model/tree_map.hpp"
 #include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/items.hpp"
 
@@ -110,7 +110,7 @@ class RangeExchange {
   std::uint32_t sent_ = 0;    // requests with lower numbers were sent
   std::size_t in_flight_ = 0;
   std::uint32_t rounds_ = 0;
-  std::map<std::uint32_t, Open> open_;
+  TreeMap<std::uint32_t, Open> open_;
   Differences result_;
 };
 

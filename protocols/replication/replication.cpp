@@ -1,7 +1,6 @@
 #include "protocols/replication/replication.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/versions/conflict.hpp"
 
@@ -33,7 +32,7 @@ std::string replication_problem(const NodeOptions& options) {
              "` to track; use none, timestamp or hlc";
     }
     for (const SyncOptions::Mechanism& each : options.sync.mechanisms) {
-      if (std::ranges::count(spec.mechanisms, each.name) != 0) continue;
+      if (algo::count(spec.mechanisms, each.name) != 0) continue;
       return prefix + "repairs replicas from the leader's log, and `" + each.name +
              "` would change them behind its back; use `sync: none`";
     }

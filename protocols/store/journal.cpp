@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 
@@ -176,7 +177,7 @@ void Journal::load_log(const IoDone& done) {
     life_ = MUTANT("versions-life-reused") ? 1 : wal::draw_life(env_, "life");
   }
   // In the snapshot already: a crash came between its exchange and that of the log.
-  std::erase_if(log.entries, [this](const LogEntry& entry) { return entry.seq <= last_; });
+  algo::erase_if(log.entries, [this](const LogEntry& entry) { return entry.seq <= last_; });
   if (log.damage) bus_.probe("store: torn tail cut off");
   if (log.damage) wal::report_cut(bus_, "store.log", *log.damage, last_ + log.entries.size());
   if (fsync_ != Duration::zero()) process_life_ = wal::draw_life(env_, "process");

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +13,7 @@
 #include "model/options.hpp"
 #include "model/partition_map.hpp"
 #include "model/preload.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -40,8 +40,8 @@ struct PreloadedDisk {
   const PreloadedData& data;
   NodeId self;
   std::vector<PartitionId> owned{};
-  std::map<std::pair<PartitionId, std::uint64_t>, Bytes> notes{};  // as Store::put_note has them
-  std::vector<DiskFile> files{};                                   // besides those of the store
+  TreeMap<std::pair<PartitionId, std::uint64_t>, Bytes> notes{};  // as Store::put_note has them
+  std::vector<DiskFile> files{};                                  // besides those of the store
 };
 
 // The snapshot and the log of its store.

@@ -1,11 +1,12 @@
 #include "protocols/store/store.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/log/durable_queue.hpp"
 #include "protocols/store/journal.hpp"
 #include "protocols/store/record_table.hpp"
@@ -22,16 +23,15 @@ namespace {
 
 struct Partition {
   RecordTable records;
-  std::map<Key, std::uint64_t> erased;  // absent keys whose erasure is not durable yet
-  std::uint64_t dropped = 0;            // sequence of the last drop
-  std::map<std::uint64_t, std::string> notes;
+  TreeMap<Key, std::uint64_t> erased;  // absent keys whose erasure is not durable yet
+  std::uint64_t dropped = 0;           // sequence of the last drop
+  TreeMap<std::uint64_t, std::string> notes;
 };
 
 std::uint32_t actors_of(const Record& record) {
   if (record.causality == nullptr) return 0;
   const auto makes_dots = [](const auto& each) { return each.actor.life != kLifeOfWrites; };
-  return static_cast<std::uint32_t>(
-      std::ranges::count_if(record.causality->clock.entries(), makes_dots));
+  return static_cast<std::uint32_t>(algo::count_if(record.causality->clock.entries(), makes_dots));
 }
 
 LogEntry note_entry(std::uint64_t seq, PartitionId partition, std::uint64_t number,
@@ -176,7 +176,7 @@ struct Store::Impl {
       // The newest that is there no more.
       for (const RequestId origin : origins_of(rules, *before)) {
         const auto& held = written.others;
-        if (std::find(held.begin(), held.end(), origin) != held.end()) continue;
+        if (algo::find(held, origin) != held.end()) continue;
         written.replaced = origin;
         break;
       }
@@ -271,7 +271,7 @@ struct Store::Impl {
     for (const Sibling& each : siblings_of(before)) {
       const bool is_covered =
           write.context.covers(each.dot) || is_deleted_by_writer(each.origin, write.context);
-      bus.audit(is_covered == (std::ranges::count(kept, each.origin) == 0),
+      bus.audit(is_covered == (algo::count(kept, each.origin) == 0),
                 "a write replaces exactly the siblings that its context covers",
                 AUDIT_VALUES(each.origin, is_covered, kept));
     }
@@ -303,7 +303,7 @@ struct Store::Impl {
   std::vector<std::size_t> listed;  // its partitions in `large`
   ChangeListener listener;
   Version newest;
-  std::map<Key, std::uint64_t> last_dots;  // in an audit
+  TreeMap<Key, std::uint64_t> last_dots;  // in an audit
   std::vector<Partition> partitions;
   wal::DurableQueue<Erasure> erasures;
   bool ready = false;
@@ -397,7 +397,7 @@ std::uint64_t Store::put_note(PartitionId id, std::uint64_t number, std::string 
   return entry.seq;
 }
 
-const std::map<std::uint64_t, std::string>& Store::notes(PartitionId id) const {
+const TreeMap<std::uint64_t, std::string>& Store::notes(PartitionId id) const {
   return impl_->at(id).notes;
 }
 

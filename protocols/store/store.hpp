@@ -18,7 +18,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,6 +26,7 @@
 #include "model/facts.hpp"
 #include "model/options.hpp"
 #include "model/record.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/node/storage_use.hpp"
 #include "protocols/versions/merge.hpp"
@@ -81,7 +81,7 @@ class Store final : public Component {
   // Notes are a protocol's own state about a partition. They share the records' log, so a crash
   // keeps a prefix of the changes to both. An empty note is none, and drop() keeps them all.
   std::uint64_t put_note(PartitionId partition, std::uint64_t number, std::string note);
-  [[nodiscard]] const std::map<std::uint64_t, std::string>& notes(PartitionId partition) const;
+  [[nodiscard]] const TreeMap<std::uint64_t, std::string>& notes(PartitionId partition) const;
 
   // The next change shares its sync with the one after it, which must follow in the same event.
   void defer_sync();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/random.hpp"
 #include "protocols/node/component.hpp"
@@ -86,14 +87,14 @@ void AntiEntropy::visit_next() {
     ordered_.pop_front();
     visit(partition, peer, [this, silent = peer](PassEnd end) {
       if (end == PassEnd::unanswered)
-        std::erase_if(ordered_, [silent](const auto& each) { return each.second == silent; });
+        algo::erase_if(ordered_, [silent](const auto& each) { return each.second == silent; });
     });
   }
   while (ordered_.empty() && !left_.empty() && under_way_ < options_.concurrency) {
     const PartitionId partition = left_.front();
     left_.pop_front();
     std::vector<NodeId> replicas = manager_.replicas_of(partition);
-    std::erase_if(replicas, [this](NodeId node) { return silent_.contains(node); });
+    algo::erase_if(replicas, [this](NodeId node) { return silent_.contains(node); });
     if (replicas.empty()) continue;
     const std::uint64_t choice =
         options_.random_peers
@@ -183,7 +184,7 @@ bool compares_on_return(const Params& params) {
 }
 
 bool takes_repair_orders(const MechanismSpec& spec) {
-  return std::ranges::count(spec.params, "visits", &ParamSpec::name) != 0;
+  return algo::count(spec.params, "visits", &ParamSpec::name) != 0;
 }
 
 std::string pace_refusal(const NodeOptions& options, const Params& params) {

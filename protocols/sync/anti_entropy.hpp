@@ -16,10 +16,10 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/sync_manager.hpp"
 
@@ -75,7 +75,7 @@ class AntiEntropy : public Mechanism {
   std::uint64_t period_ = 0;      // of this process
   PartitionId next_;              // where the pass goes on; the first, when each is whole
   std::deque<PartitionId> left_;  // of this period
-  std::set<NodeId> silent_;       // invariant 3
+  TreeSet<NodeId> silent_;        // invariant 3
   std::uint32_t under_way_ = 0;
   bool visiting_ = false;
   std::deque<std::pair<PartitionId, NodeId>> ordered_;  // invariant 4

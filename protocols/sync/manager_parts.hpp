@@ -1,6 +1,7 @@
 // The parts of a SyncManager, and how they are connected.
 #pragma once
 
+#include "model/tree_map.hpp"
 #include "protocols/sync/ownership/cleanup.hpp"
 #include "protocols/sync/ownership/gate_keeper.hpp"
 #include "protocols/sync/ownership/handover.hpp"
@@ -90,7 +91,7 @@ struct ManagerParts {
   bool order_awaits_map = false;
   Outbox outbox{context};     // for the messages of mechanisms
   std::size_t throttled = 0;  // messages that wait to get there
-  std::map<std::pair<NodeId, MessageKind>, std::uint64_t> sent;
+  TreeMap<std::pair<NodeId, MessageKind>, std::uint64_t> sent;
   TreeKeeper trees;
   DeltaKeeper deltas;
   RepairQueue queue;

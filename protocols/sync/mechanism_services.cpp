@@ -1,7 +1,7 @@
 // The part of SyncManager that lets a mechanism use the store, files and messages itself.
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/sync/manager_parts.hpp"
 
@@ -18,7 +18,7 @@ SourceRule source_rule(std::string_view choice) {
 namespace sync_detail {
 
 Mechanism& ManagerParts::instance(const MechanismSpec& spec, SyncManager& manager) {
-  const auto known = std::ranges::find(instances, &spec, &Instance::spec);
+  const auto known = algo::find(instances, &spec, &Instance::spec);
   if (known != instances.end()) return *known->mechanism;
   helpers.push_back(spec.make(manager, default_params(spec.params)));
   instances.push_back({&spec, helpers.back().get()});
@@ -28,7 +28,7 @@ Mechanism& ManagerParts::instance(const MechanismSpec& spec, SyncManager& manage
 // 0 while the mechanism is still being made.
 std::uint64_t ManagerParts::id_of(const Mechanism& mechanism, std::uint64_t number) const {
   CHECK_THAT(number < 1ULL << kMechanismShift);
-  const auto at = std::ranges::find(instances, &mechanism, &Instance::mechanism);
+  const auto at = algo::find(instances, &mechanism, &Instance::mechanism);
   if (at == instances.end()) return 0;
   const auto place = static_cast<std::uint64_t>(at - instances.begin());
   return kMechanismTimers + (place << kMechanismShift) + number;
@@ -41,7 +41,7 @@ std::pair<Mechanism&, std::uint64_t> ManagerParts::owner_of(std::uint64_t id) co
 }
 
 std::string ManagerParts::file_of(const Mechanism& mechanism, std::string_view file) const {
-  const auto at = std::ranges::find(instances, &mechanism, &Instance::mechanism);
+  const auto at = algo::find(instances, &mechanism, &Instance::mechanism);
   CHECK_THAT(at != instances.end());  // files can be used from Mechanism::start on
   return std::string(at->spec->name) + "." + std::string(file);
 }

@@ -1,7 +1,6 @@
 #include "protocols/sync/promises.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/text/strings.hpp"
 #include "protocols/versions/conflict.hpp"
@@ -52,7 +51,7 @@ std::string whose_text(const Guarantees& spec, const Condition& condition) {
 }  // namespace
 
 bool has_mechanism(const SyncOptions& sync, bool MechanismSpec::*trait) {
-  return std::ranges::any_of(sync.mechanisms, [trait](const SyncOptions::Mechanism& each) {
+  return algo::any_of(sync.mechanisms, [trait](const SyncOptions::Mechanism& each) {
     const MechanismSpec* const spec = Mechanisms::find(each.name);
     return spec != nullptr && spec->*trait;
   });
@@ -70,7 +69,7 @@ std::vector<const Condition*> conditions_of(const Guarantees& spec, std::string_
 std::vector<const Condition*> unmet_conditions(const Guarantees& spec, std::string_view promise,
                                                const Terms& terms, const Params& params) {
   std::vector<const Condition*> out = conditions_of(spec, promise);
-  std::erase_if(
+  algo::erase_if(
       out, [&](const Condition* each) { return each->met == nullptr || each->met(terms, params); });
   return out;
 }
@@ -85,8 +84,8 @@ std::vector<std::pair<std::string, std::string>> conditions_text(const Guarantee
   std::vector<std::pair<std::string, std::string>> out;
   for (const Condition& each : spec.conditions) {
     const std::string whose = whose_text(spec, each);
-    const auto known = std::find_if(out.begin(), out.end(),
-                                    [&whose](const auto& other) { return other.first == whose; });
+    const auto known =
+        algo::find_if(out, [&whose](const auto& other) { return other.first == whose; });
     if (known == out.end()) {
       out.emplace_back(whose, each.says);
     } else {

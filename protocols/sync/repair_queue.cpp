@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/random.hpp"
 #include "model/records/node_list.hpp"
@@ -326,12 +327,9 @@ void RepairQueue::on_probed(std::uint64_t id, const Freshness& freshness, Outcom
 // Freshest first: the newest version, then the most records, then the order that was asked for.
 void RepairQueue::rank(Repair& repair) {
   const std::vector<NodeId> order = candidates(repair.wanted);
-  const auto place = [&order](NodeId node) {
-    return std::find(order.begin(), order.end(), node) - order.begin();
-  };
+  const auto place = [&order](NodeId node) { return algo::find(order, node) - order.begin(); };
   std::vector<Freshness>& fresh = repair.fresh;
-  // The node is the last criterion and differs: no ties.
-  std::sort(fresh.begin(), fresh.end(), [&place](const Freshness& a, const Freshness& b) {
+  algo::stable_sort(fresh, [&place](const Freshness& a, const Freshness& b) {
     if (a.newest != b.newest) return b.newest < a.newest;
     if (a.records != b.records) return a.records > b.records;
     if (place(a.node) != place(b.node)) return place(a.node) < place(b.node);
@@ -462,8 +460,8 @@ void RepairQueue::on_copied(std::uint64_t id, NodeId source, Outcome outcome) {
 void RepairQueue::settle(Repair& repair) {
   CHECK_THAT(repair.in_flight == 0);
   repair.phase = Phase::settling;
-  std::erase_if(repair.pushed_to,
-                [&repair](NodeId node) { return !contains(repair.copied, node); });
+  algo::erase_if(repair.pushed_to,
+                 [&repair](NodeId node) { return !contains(repair.copied, node); });
   repair.is_short |=
       repair.copied.size() < repair.needed || repair.to_hear != 0 || misses_current_owners(repair);
   if (may_wipe(repair)) wipe(repair);

@@ -36,13 +36,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/sync/transfer/delta_keeper.hpp"
 #include "protocols/sync/transfer/source_client.hpp"
 
@@ -171,21 +170,21 @@ class RepairQueue final : public SourceListener {
   DeltaKeeper& deltas_;
   SourceClient client_;
   std::uint64_t joins_ = 0;
-  std::map<PartitionId, Wanted> short_;  // ended without anybody whole, to be asked for again
+  TreeMap<PartitionId, Wanted> short_;  // ended without anybody whole, to be asked for again
   Completed completed_;
   Ended ended_;
   Met met_;
   Vouches vouches_;
-  std::map<std::uint64_t, Wanted> waiting_;  // by order of asking
-  std::map<Waiting, std::uint64_t> orders_;  // where each is in waiting_
+  TreeMap<std::uint64_t, Wanted> waiting_;  // by order of asking
+  TreeMap<Waiting, std::uint64_t> orders_;  // where each is in waiting_
   std::uint64_t last_order_ = 0;
-  std::set<PartitionId> copied_before_;  // by a move, or by a repair that has to be repeated
+  TreeSet<PartitionId> copied_before_;  // by a move, or by a repair that has to be repeated
   static constexpr std::uint32_t kRefusedPassesMax = 2;
-  std::map<std::pair<PartitionId, std::vector<NodeId>>, std::uint32_t> refused_passes_;
+  TreeMap<std::pair<PartitionId, std::vector<NodeId>>, std::uint32_t> refused_passes_;
   bool may_start_ = false;
   MonotonicTime armed_ = kForever;  // when the queue's timer fires
-  std::map<PartitionId, Repair> active_;
-  std::map<PartitionId, std::uint64_t> started_;  // how many repairs of it, in this process
+  TreeMap<PartitionId, Repair> active_;
+  TreeMap<PartitionId, std::uint64_t> started_;  // how many repairs of it, in this process
 };
 
 }  // namespace rejoin::sync_detail

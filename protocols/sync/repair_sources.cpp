@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "protocols/sync/repair_queue.hpp"
 
@@ -54,7 +55,7 @@ bool RepairQueue::misses_current_owners(const Repair& repair) const {
     return owner == context_.self ? has_forgotten && context_.replication > 1
                                   : !contains(repair.heard, owner);
   };
-  return std::cmp_greater(std::ranges::count_if(context_.map().owners_of(partition), is_unheard),
+  return std::cmp_greater(algo::count_if(context_.map().owners_of(partition), is_unheard),
                           context_.replication / 2);
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/sync/manager_parts.hpp"
@@ -41,7 +42,7 @@ std::unique_ptr<Exchange> ManagerParts::make_exchange(const Transfer& how, SyncM
   if (how.means == Means::changes && deltas.keeps() && how.pull && !how.push)
     return std::make_unique<DeltaExchange>(context, deltas);
   const auto spec =
-      std::ranges::find(Mechanisms::all(), std::optional(how.means), &MechanismSpec::provides);
+      algo::find(Mechanisms::all(), std::optional(how.means), &MechanismSpec::provides);
   CHECK_THAT(spec != Mechanisms::all().end());
   return instance(*spec, manager).make_exchange(how);
 }
@@ -164,7 +165,7 @@ bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
   Impl& own = *impl_;
   if (own.hints) own.hints->heard(from);
   const auto takes = [kind](const MechanismSpec& spec) {
-    return std::ranges::count(spec.messages, kind) != 0;
+    return algo::count(spec.messages, kind) != 0;
   };
   for (const auto [spec, mechanism] : own.instances) {
     if (takes(*spec)) return mechanism->on_message(from, kind, body);
@@ -253,8 +254,7 @@ void SyncManager::on_local(const LocalEvent& event) {
           if (impl_->hints) impl_->hints->on_store_ready();
         }
         if constexpr (std::is_same_v<Event, local::CleanupOrdered>)
-          impl_->cleanup.begin(
-              std::ranges::any_of(impl_->mechanisms, &Mechanism::repairs_on_change));
+          impl_->cleanup.begin(algo::any_of(impl_->mechanisms, &Mechanism::repairs_on_change));
         if constexpr (std::is_same_v<Event, local::RepairOrdered>) impl_->on_repair_ordered();
         if constexpr (std::is_same_v<Event, local::ClusterChanged>) {
           impl_->hint_taker.retry_probes();

@@ -4,8 +4,10 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/mutant.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/reconcile/items.hpp"
 
 namespace rejoin::sync_detail {
@@ -103,7 +105,7 @@ bool TombstoneKeeper::all_met(PartitionId partition, const Tombstone& tombstone)
   if (owners.size() + 1 < context_.replication) return false;
   // Even the only owner waits for older writes that are still on their way.
   if (!tombstone.since || context_.env.now() - *tombstone.since < delay()) return false;
-  return std::all_of(owners.begin(), owners.end(), [&](NodeId owner) {
+  return algo::all_of(owners, [&](NodeId owner) {
     const auto met = tombstone.met.find(owner);
     const bool lacks = met == tombstone.met.end() || context_.member(owner) == nullptr;
     if (lacks) return MUTANT("sync-tombstone-early") && !tombstone.met.empty();
@@ -157,7 +159,7 @@ void TombstoneKeeper::on_sweep_timer() {
 // each comparison until it is told again.
 void TombstoneKeeper::collect_again() {
   const bool by_word = context_.store.options().tombstones == TombstoneRule::all_ack;
-  std::map<PartitionId, TombstoneDrop> drops;
+  TreeMap<PartitionId, TombstoneDrop> drops;
   for (const auto& [partition, key, print] : std::exchange(again_, {})) {
     collect(partition, key, print);
     if (!by_word || !leads(partition)) continue;

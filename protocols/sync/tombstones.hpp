@@ -22,12 +22,11 @@
 #pragma once
 
 #include <deque>
-#include <map>
-#include <set>
 #include <tuple>
 #include <vector>
 
 #include "model/message.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/sync/context.hpp"
 #include "protocols/sync/messages.hpp"
 #include "protocols/sync/transfer/outbox.hpp"
@@ -86,18 +85,18 @@ class TombstoneKeeper {
  private:
   struct Tombstone {
     std::uint64_t print = 0;
-    std::optional<MonotonicTime> since{};   // durable here, in this process
-    std::optional<MonotonicTime> acked{};   // by all owners
-    bool again = false;                     // it was collected here before
-    std::map<NodeId, MonotonicTime> met{};  // each owner, first
+    std::optional<MonotonicTime> since{};  // durable here, in this process
+    std::optional<MonotonicTime> acked{};  // by all owners
+    bool again = false;                    // it was collected here before
+    TreeMap<NodeId, MonotonicTime> met{};  // each owner, first
   };
   struct Round {
     std::uint64_t number = 0;
-    std::uint64_t drops = 0;               // that were told
-    std::map<Key, std::uint64_t> offered;  // to their prints
-    std::set<NodeId> silent;               // owners that have not answered
+    std::uint64_t drops = 0;              // that were told
+    TreeMap<Key, std::uint64_t> offered;  // to their prints
+    TreeSet<NodeId> silent;               // owners that have not answered
   };
-  using Partition = std::map<Key, Tombstone>;
+  using Partition = TreeMap<Key, Tombstone>;
 
   void schedule();
   [[nodiscard]] Duration delay() const;
@@ -119,9 +118,9 @@ class TombstoneKeeper {
   void send(NodeId to, const M& message, std::uint64_t round);
 
   SyncContext& context_;
-  std::map<PartitionId, Partition> held_;
-  std::map<PartitionId, Round> rounds_;
-  std::map<Key, std::uint64_t> known_;  // collected here, to their prints
+  TreeMap<PartitionId, Partition> held_;
+  TreeMap<PartitionId, Round> rounds_;
+  TreeMap<Key, std::uint64_t> known_;  // collected here, to their prints
   std::deque<Key> known_order_;
   Outbox answers_{context_};
   // Of tombstones that are not durable yet.

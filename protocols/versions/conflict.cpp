@@ -1,13 +1,12 @@
 #include "protocols/versions/conflict.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin {
 
 bool fits(const ConflictSpec& conflict, VersionScheme scheme) {
-  return std::any_of(conflict.fits.begin(), conflict.fits.end(), [scheme](auto needs) {
+  return algo::any_of(conflict.fits, [scheme](auto needs) {
     switch (needs) {
       case ConflictSpec::Needs::nothing:
         return scheme == VersionScheme::none;

@@ -3,9 +3,9 @@
 // State: for each client how much it has added and taken away so far, as of which of its requests.
 // The client sends its sums, so that a retry that reaches another coordinator counts once.
 #include <algorithm>
-#include <map>
 
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "protocols/versions/conflict.hpp"
 
@@ -21,7 +21,7 @@ struct Sums {
 };
 
 struct State {
-  std::map<std::uint32_t, Sums> by_client;
+  TreeMap<std::uint32_t, Sums> by_client;
   REJOIN_FIELDS(by_client)
 };
 

@@ -1,10 +1,10 @@
 #include "protocols/versions/merge.hpp"
 
-#include <algorithm>
 #include <memory>
 #include <span>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 
@@ -22,14 +22,13 @@ bool comes_before(const Sibling& a, const Sibling& b) {
 }
 
 bool holds(std::span<const Sibling> siblings, RequestId origin) {
-  return std::any_of(siblings.begin(), siblings.end(),
-                     [origin](const Sibling& each) { return each.origin == origin; });
+  return algo::any_of(siblings, [origin](const Sibling& each) { return each.origin == origin; });
 }
 
 // A write that its client tried again at another replica was made twice, with a dot and a version
 // of each: one of them stays, the same whoever merges. No ties: then no two have one origin.
 void put_in_order(Siblings& siblings) {
-  std::stable_sort(siblings.begin(), siblings.end(), comes_before);
+  algo::stable_sort(siblings, comes_before);
   Siblings out;
   for (Sibling& each : siblings) {
     if (!holds(out, each.origin)) out.push_back(std::move(each));
@@ -47,11 +46,11 @@ void drop_deleted_tries(Siblings& siblings, const VersionVector& clock) {
   const auto is_deleted = [&](const Sibling& each) {
     return is_deleted_by_writer(each.origin, clock);
   };
-  if (!std::ranges::all_of(siblings, is_deleted)) std::erase_if(siblings, is_deleted);
+  if (!algo::all_of(siblings, is_deleted)) algo::erase_if(siblings, is_deleted);
 }
 
 bool has_dot(const Siblings& siblings, const Dot& dot) {
-  return std::ranges::find(siblings, dot, &Sibling::dot) != siblings.end();
+  return algo::find(siblings, dot, &Sibling::dot) != siblings.end();
 }
 
 // Whom the resolver leaves in the shade, and the one it shows; none when it shows all.
@@ -72,8 +71,8 @@ std::vector<Loss> newly_hidden(const VersionRules& rules, const Record* mine,
   std::vector<Loss> out = hidden(rules, siblings);
   if (mine == nullptr || out.empty()) return out;
   const std::vector<Loss> before = hidden(rules, siblings_of(*mine));
-  std::erase_if(out, [&before](const Loss& each) {
-    return std::ranges::find(before, each.lost, &Loss::lost) != before.end();
+  algo::erase_if(out, [&before](const Loss& each) {
+    return algo::find(before, each.lost, &Loss::lost) != before.end();
   });
   return out;
 }
@@ -184,7 +183,7 @@ Merged update(const VersionRules& rules, const Key& key, const Record* mine,
       return {.record = *mine, .changed = false, .lost = {}};
   }
   if (rules.scheme == VersionScheme::dvv) {
-    std::erase_if(siblings, [&](const Sibling& each) {
+    algo::erase_if(siblings, [&](const Sibling& each) {
       return write.context.covers(each.dot) && !MUTANT("versions-sibling-explosion");
     });
   } else if (write.context.covers(clock)) {

@@ -3,9 +3,8 @@
 // State: each addition by the request that made it, and those of which a removal is known. An
 // element is in the set while one of its additions is not removed.
 #include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "protocols/versions/conflict.hpp"
 
@@ -21,8 +20,8 @@ struct Request {
 };
 
 struct State {
-  std::map<Request, Value> added;
-  std::map<Request, bool> removed;  // true, always
+  TreeMap<Request, Value> added;
+  TreeMap<Request, bool> removed;  // true, always
 
   REJOIN_FIELDS(added, removed)
 };
@@ -67,7 +66,7 @@ Value change(const Change& change) {
 // `a, b, c`, each element once.
 Value show(const Value& bytes) {
   const State state = state_of(bytes).value_or(State{});
-  std::set<Value> elements;
+  TreeSet<Value> elements;
   for (const auto& [request, element] : state.added) elements.insert(element);
   Value out;
   for (const Value& element : elements) out += (out.empty() ? "" : ", ") + element;

@@ -2,13 +2,13 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "model/campaign_record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::reports {
 
@@ -17,7 +17,7 @@ namespace rejoin::reports {
                                              std::string_view version);
 
 // The data of the runs that show failures (run_page.hpp), by the index of their record and by slug.
-using FailurePages = std::map<std::pair<std::size_t, std::string>, std::string>;
+using FailurePages = TreeMap<std::pair<std::size_t, std::string>, std::string>;
 
 // The first record gets the whole page. Of the others, such as regression files, it shows the
 // verdicts and the failures. There must be one record at least.

@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/scope.hpp"
 
 namespace rejoin::reports::campaign_report {
@@ -23,8 +22,8 @@ std::string seed_share(std::uint64_t seeds, std::uint64_t all) {
   return percent == 0 && seeds != 0 ? "<1%" : fmt::format("{}%", percent);
 }
 
-std::set<std::string> brief_rows(const CampaignRecord& record) {
-  std::set<std::string> names = record.main_checks;
+TreeSet<std::string> brief_rows(const CampaignRecord& record) {
+  TreeSet<std::string> names = record.main_checks;
   for (const auto& [name, seeds] : record.scope.listed) names.insert(name);
   return names.size() <= kBriefRowsMax ? names : record.main_checks;
 }
@@ -32,8 +31,8 @@ std::set<std::string> brief_rows(const CampaignRecord& record) {
 Table table_of_checks(const CampaignRecord& record, const VerdictScope::Runs& rows) {
   const VerdictScope& scope = record.scope;
   Table out{{{"invariant"}, {run_noun(record) + "s", Align::right}, {"share", Align::right}}};
-  const bool has_withdrawn = std::ranges::any_of(
-      rows, [&scope](const auto& row) { return scope.withdrawn.contains(row.first); });
+  const bool has_withdrawn =
+      algo::any_of(rows, [&scope](const auto& row) { return scope.withdrawn.contains(row.first); });
   if (has_withdrawn) out.columns.push_back({"partly or fully withdrawn", Align::right});
   for (const auto& [name, seeds] : rows) {
     const Paint paint = is_rare(seeds, scope.counted_runs) ? Paint::warn : Paint::plain;
@@ -69,7 +68,7 @@ std::string rare_checks_warning(const CampaignRecord& record) {
   bool precedes_faults = false;
   for (const auto& [name, seeds] : checked_in(scope)) {
     if (!scope.listed.contains(name) || !is_rare(seeds, scope.counted_runs) ||
-        std::ranges::count(never, name) != 0)
+        algo::count(never, name) != 0)
       continue;
     append_item(names, fmt::format("{} ({})", name, counted(seeds, run_noun(record))));
     precedes_faults |=
@@ -77,7 +76,7 @@ std::string rare_checks_warning(const CampaignRecord& record) {
   }
   if (names.empty()) return "";
   const bool has_nemesis =
-      std::ranges::count(scope.requests.outcomes, RequestKind::fault, &RequestOutcome::kind) != 0;
+      algo::count(scope.requests.outcomes, RequestKind::fault, &RequestOutcome::kind) != 0;
   return fmt::format("under {}% of the {}s checked {}{}.{}", kRarePercent, run_noun(record), names,
                      scope.faulted_runs == 0 ? "" : " after a fault",
                      has_nemesis && precedes_faults
@@ -104,8 +103,8 @@ CheckedReport checked_report(const CampaignRecord& record, bool brief) {
   VerdictScope::Runs rows = checked_in(scope);
   const std::size_t invariants = rows.size();
   if (brief) {
-    const std::set<std::string> shown = brief_rows(record);
-    std::erase_if(rows, [&shown](const auto& row) { return !shown.contains(row.first); });
+    const TreeSet<std::string> shown = brief_rows(record);
+    algo::erase_if(rows, [&shown](const auto& row) { return !shown.contains(row.first); });
   }
   if (rows.empty())
     return {.line = brief ? sentences.brief_checked() : sentences.checked(), .notes = notes};

@@ -1,4 +1,5 @@
 #include "reports/campaign/checkup.hpp"
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 
 #include <fmt/format.h>
@@ -111,7 +112,7 @@ void add_checkup(Page& page, const CheckupRecord& checkup, bool with_lines) {
     return each.outcome != pass && each.outcome != not_run;
   };
   const auto& all = checkup.incidents;
-  if (all.empty() || (!with_lines && std::ranges::none_of(all, has_details))) return;
+  if (all.empty() || (!with_lines && algo::none_of(all, has_details))) return;
   page.section(with_lines ? "Checkup" : "Details of the checkup");
   CheckupLayout layout{.width = page.width()};
   for (const CheckupResult& each : all) {
@@ -124,7 +125,7 @@ void add_checkup(Page& page, const CheckupRecord& checkup, bool with_lines) {
       if (!part.empty()) page.verbatim(part.substr(2), 2);
     }
   }
-  if (with_lines && std::ranges::any_of(all, has_details)) page.blank();
+  if (with_lines && algo::any_of(all, has_details)) page.blank();
   for (const CheckupResult& each : all) {
     if (!has_details(each)) continue;
     page.paragraph(fmt::format("{} ({}): {}", each.name, each.story, reason_of(each)), 2, 4);

@@ -1,14 +1,13 @@
 // A search for GitHub Actions: annotations, and the Markdown summary of the step.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
 #include "reports/campaign/checkup.hpp"
 #include "reports/campaign/wording.hpp"
-#include "reports/markup.hpp"
+#include "reports/export/markup.hpp"
 #include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
@@ -101,7 +100,7 @@ std::string markdown_of(const CampaignRecord& record) {
   for (const std::string& each : important) out += fmt::format("**{}**\n\n", markdown_cell(each));
   out += markdown_checkup(record.checkup);
   out += markdown_groups("failure", record.groups) + markdown_groups("undecided", record.undecided);
-  std::set<Texts> causes;  // A seed may have found a saved failure again.
+  TreeSet<Texts> causes;  // A seed may have found a saved failure again.
   for (const Problem& each : problems_of(record)) {
     const auto end = each.block.begin() + static_cast<std::ptrdiff_t>(each.paragraphs);
     if (each.paragraphs == 1 || !causes.emplace(each.block.begin() + 1, end).second) continue;
@@ -147,7 +146,7 @@ std::string campaign_github(const std::vector<CampaignRecord>& records) {
                                 report::workflow_escaped(record.file, report::kInProperty),
                                 report::workflow_escaped(omissions, report::kInMessage)));
   }
-  if (std::ranges::any_of(records, &CampaignRecord::interrupted))
+  if (algo::any_of(records, &CampaignRecord::interrupted))
     lines.emplace_back("::warning title=Interrupted::The search was interrupted.\n");
   return join(lines, "");
 }

@@ -1,15 +1,14 @@
 // A search as JUnit XML, in the dialect that Jenkins, GitLab and GitHub read.
 #include <fmt/ranges.h>
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
 #include "model/release.hpp"
+#include "model/tree_map.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
 #include "reports/campaign/checkup.hpp"
 #include "reports/campaign/wording.hpp"
-#include "reports/markup.hpp"
+#include "reports/export/markup.hpp"
 #include "reports/requests.hpp"
 
 namespace rejoin::reports {
@@ -18,7 +17,7 @@ namespace {
 
 // JUnit readers merge cases that have the same class and name. Two files may have the same name,
 // and a failure may have been saved twice.
-std::string unique_name(const std::string& name, std::set<std::string>& taken) {
+std::string unique_name(const std::string& name, TreeSet<std::string>& taken) {
   std::string out = name;
   for (std::size_t n = 2; !taken.insert(out).second; ++n) out = fmt::format("{} #{}", name, n);
   return out;
@@ -27,7 +26,7 @@ std::string unique_name(const std::string& name, std::set<std::string>& taken) {
 struct Suite {
   std::string name;
   std::string xml{};
-  std::set<std::string> cases{};
+  TreeSet<std::string> cases{};
   std::size_t failures = 0;
   std::size_t skipped = 0;
 
@@ -63,7 +62,7 @@ void add_incident(Suite& suite, const CampaignRecord& record, const CheckupResul
       incident.story + ": " + incident.brief,
       {reason_of(incident), fmt::format("{:<{}}{}", "reproduce", kLabelWidth, incident.command)}};
   for (const FailureGroup& group : all_groups(record)) {
-    if (std::ranges::count(incident.slugs, group.slug) == 0) continue;
+    if (algo::count(incident.slugs, group.slug) == 0) continue;
     if (group.slug == incident.slugs.front()) problem.type = group.what;
     if (!group.saved.empty())
       problem.block.push_back(fmt::format("{:<{}}{}", "saved", kLabelWidth, group.saved));
@@ -116,9 +115,9 @@ std::string campaign_junit(const std::vector<CampaignRecord>& records) {
   std::string suites;
   std::size_t tests = 0;
   std::size_t failures = 0;
-  std::set<std::string> names;
+  TreeSet<std::string> names;
   for (const CampaignRecord& record : records) {
-    const bool is_shared = std::ranges::any_of(records, [&record](const CampaignRecord& other) {
+    const bool is_shared = algo::any_of(records, [&record](const CampaignRecord& other) {
       return other.scenario == record.scenario && other.file != record.file;
     });
     campaign_report::Suite suite{campaign_report::unique_name(

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checked.hpp"
@@ -49,8 +50,7 @@ void add_saved(Page& page, const CampaignRecord& record) {
          {each.file}});
   }
   if (!saved.rows.empty()) {
-    const bool has_undecided =
-        std::ranges::any_of(record.replayed, &ReplayedFailure::was_undecided);
+    const bool has_undecided = algo::any_of(record.replayed, &ReplayedFailure::was_undecided);
     page.section(has_undecided ? "Saved runs" : "Saved failures");
     page.table(saved);
   }
@@ -79,7 +79,7 @@ void add_groups(Page& page, const CampaignRecord& record, std::string_view title
 
 std::string pairs_text(const FeatureCoverage& coverage) {
   const auto invalid = static_cast<std::uint64_t>(
-      std::ranges::count_if(coverage.pairs, [](const auto& each) { return each.second == 0; }));
+      algo::count_if(coverage.pairs, [](const auto& each) { return each.second == 0; }));
   const std::string covered = grouped(std::uint64_t{coverage.pairs.size()} - invalid);
   if (coverage.untried.empty())
     return fmt::format("Covered all {} valid pairs of features; {} others contradict each other.",
@@ -170,8 +170,7 @@ Texts brief_omissions(const CampaignRecord& record, const CampaignTextOptions& o
   return brief_omission_sentences(record.scope, [&](const RequestOutcome& each) {
     const std::string name =
         each.kind == RequestKind::step ? "step \"" + each.name + '"' : each.name;
-    return each.is_ruled_out() ||
-           (has_room && is_missed(each) && std::ranges::count(named, name) == 0);
+    return each.is_ruled_out() || (has_room && is_missed(each) && algo::count(named, name) == 0);
   });
 }
 
@@ -280,7 +279,7 @@ std::vector<Entry> entries_of(const CampaignRecord& record) {
     out.push_back(
         {problem, fmt::format("{} {} {}", saved_noun(each.was_undecided), each.slug, problem.title),
          each.outcome != ReplayedFailure::Outcome::mended &&
-             std::ranges::count(groups, each.slug, &FailureGroup::slug) == 0});
+             algo::count(groups, each.slug, &FailureGroup::slug) == 0});
   }
   std::ranges::stable_partition(out, &Entry::needs_block);
   return out;
@@ -351,8 +350,8 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
   const std::string next = campaign_report::next_text(record, options);
   const std::vector<FailureGroup> groups = all_groups(record);
   const auto entries = campaign_report::entries_of(record);
-  const auto wanted = static_cast<std::size_t>(
-      std::ranges::count(entries, true, &campaign_report::Entry::needs_block));
+  const auto wanted =
+      static_cast<std::size_t>(algo::count(entries, true, &campaign_report::Entry::needs_block));
   const std::size_t blocks = std::min(wanted, campaign_report::kSummaryBlocks);
   const std::size_t shown = std::min(entries.size(), std::max(blocks + lines, wanted));
   const std::size_t least = std::max<std::size_t>(wanted, 1);

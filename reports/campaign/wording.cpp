@@ -2,10 +2,9 @@
 
 #include <fmt/ranges.h>
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/checkup.hpp"
 #include "reports/run/failures.hpp"
@@ -163,7 +162,7 @@ std::string result_text(const CampaignRecord& record) {
   if (record.vacuous != 0) out += fmt::format(", {} proved nothing", grouped(record.vacuous));
   if (const std::string checkup = checkup_totals(record.checkup); !checkup.empty())
     out = "checkup: " + checkup + "; " + (record.ran == 0 ? "no seed has a result" : out);
-  const auto still = std::ranges::count_if(record.replayed, [](const ReplayedFailure& each) {
+  const auto still = algo::count_if(record.replayed, [](const ReplayedFailure& each) {
     return each.outcome == Replay::fails || each.outcome == Replay::differs;
   });
   if (still == 1) out += "; 1 saved failure still fails";
@@ -199,7 +198,7 @@ std::string deletion_text(const CampaignRecord& record) {
 std::string not_replayed_text(const CampaignRecord& record, bool with_all_reasons) {
   Texts reasons;
   for (const SkippedFailure& each : record.not_replayed) {
-    if (std::ranges::count(reasons, each.why) == 0) reasons.push_back(each.why);
+    if (algo::count(reasons, each.why) == 0) reasons.push_back(each.why);
   }
   constexpr std::size_t kReasonsShown = 4;
   if (!with_all_reasons && reasons.size() > kReasonsShown) {
@@ -207,8 +206,7 @@ std::string not_replayed_text(const CampaignRecord& record, bool with_all_reason
     reasons.back() = "other differences";
   }
   const std::size_t count = record.not_replayed.size();
-  const bool has_undecided =
-      std::ranges::any_of(record.not_replayed, &SkippedFailure::was_undecided);
+  const bool has_undecided = algo::any_of(record.not_replayed, &SkippedFailure::was_undecided);
   return fmt::format("Not replayed: {} {} {}.", counted(count, saved_noun(has_undecided)),
                      count == 1 ? "has" : "have", fmt::join(reasons, " or "));
 }
@@ -226,7 +224,7 @@ std::string guidance_text(const CampaignRecord& record) {
 }
 
 Texts faults_injected(const CampaignRecord& record) {
-  std::set<std::string> faults;
+  TreeSet<std::string> faults;
   for (const auto& [fault, count] : record.injected) faults.insert(fault);
   for (const auto& [fault, phases] : record.struck_in) faults.insert(fault);
   return {faults.begin(), faults.end()};

@@ -1,12 +1,13 @@
 // What has changed since a comparison that was kept.
-#include <algorithm>
 #include <cstdlib>
-#include <set>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/parts.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
@@ -71,7 +72,7 @@ void judge(Analysis& analysis) {
   for (BaselineSummary& each : analysis.baseline) {
     if (analysis.shows(each.metric) && each.change != Change::same) judged.push_back(&each);
   }
-  std::ranges::stable_sort(judged, {}, [](const auto* each) { return chance_of(each->signs); });
+  algo::stable_sort(judged, {}, [](const auto* each) { return chance_of(each->signs); });
   std::size_t left = judged.size();
   bool told = true;
   for (BaselineSummary* const each : judged) {
@@ -80,18 +81,18 @@ void judge(Analysis& analysis) {
   }
 }
 
-void note_gaps(const ComparisonRecord& record, const std::set<std::string>& metrics,
+void note_gaps(const ComparisonRecord& record, const TreeSet<std::string>& metrics,
                Analysis& analysis) {
   const ComparisonBaseline& baseline = *record.baseline;
   std::vector<std::string>& notes = analysis.baseline_notes;
   for (std::size_t cell = 0; cell < record.cells(); ++cell) {
     const std::string name = record.name_of(cell);
-    if (std::ranges::find(baseline.cells, name) != baseline.cells.end()) continue;
+    if (algo::find(baseline.cells, name) != baseline.cells.end()) continue;
     notes.push_back("The baseline has no runs with " + name + ".");
   }
   for (const std::string& metric : metrics) {
     const auto has = [&metric](const ComparedRun& run) { return run.metrics.contains(metric); };
-    if (std::ranges::any_of(baseline.runs, has)) continue;
+    if (algo::any_of(baseline.runs, has)) continue;
     notes.push_back("The baseline does not have the metric " + metric + ".");
   }
   const std::vector<std::string>& corrected = baseline.outdated_metrics;
@@ -108,21 +109,20 @@ void note_gaps(const ComparisonRecord& record, const std::set<std::string>& metr
 
 }  // namespace
 
-void compare_with_baseline(const ComparisonRecord& record, const std::set<std::string>& metrics,
+void compare_with_baseline(const ComparisonRecord& record, const TreeSet<std::string>& metrics,
                            Analysis& analysis) {
   if (!record.baseline) return;
   const ComparisonBaseline& baseline = *record.baseline;
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-    const auto at =
-        std::ranges::find(baseline.strategies, normal_name(record.strategies[s]), normal_name);
+    const auto at = algo::find(baseline.strategies, normal_name(record.strategies[s]), normal_name);
     if (at == baseline.strategies.end()) {
       analysis.baseline_lacks.push_back(record.strategies[s]);
       continue;
     }
     for (const std::string& metric : metrics) {
-      if (std::ranges::count(baseline.outdated_metrics, metric) != 0) continue;
+      if (algo::count(baseline.outdated_metrics, metric) != 0) continue;
       for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-        const auto same = std::ranges::find(baseline.cells, record.name_of(cell));
+        const auto same = algo::find(baseline.cells, record.name_of(cell));
         if (same == baseline.cells.end()) continue;
         const auto row = (at - baseline.strategies.begin()) * std::ssize(baseline.cells) +
                          (same - baseline.cells.begin());

@@ -1,7 +1,6 @@
 #include "reports/comparison/breakdown.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "reports/comparison/advice/limits.hpp"
 #include "reports/comparison/candidate.hpp"
@@ -84,7 +83,7 @@ Table ledger_table(const ComparisonRecord& record) {
     }
   }
   const bool has_service =
-      std::ranges::any_of(ledgers, [](const auto& each) { return each.second.service != 0; });
+      algo::any_of(ledgers, [](const auto& each) { return each.second.service != 0; });
   const auto parts =
       ranks_by_recovery(record)
           ? std::span<const LedgerPart>(kRecoveryParts)
@@ -108,7 +107,7 @@ std::string ledger_caveat(const ComparisonRecord& record) {
   std::vector<std::string> names;
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     const auto hides = [](const ComparedRun& run) { return run.details.has_hidden_values; };
-    if (std::ranges::any_of(runs_of(record, s, {}), hides)) names.push_back(record.strategies[s]);
+    if (algo::any_of(runs_of(record, s, {}), hides)) names.push_back(record.strategies[s]);
   }
   if (names.empty() || !ranks_by_recovery(record)) return {};
   return "Some values of " + join_words(names) +
@@ -150,9 +149,9 @@ std::vector<std::string> time_caveats(const ComparisonRecord& record) {
       const auto has_time = [&](const RankedCandidate& part) {
         return ranked_value(typical_run(record, part), metric).value_or(kNever) != kNever;
       };
-      if (split ? split->has_detection : !std::ranges::all_of(each.parts(), has_time)) continue;
+      if (split ? split->has_detection : !algo::all_of(each.parts(), has_time)) continue;
       std::vector<std::string>& names = split ? partly : unsplit;
-      if (std::ranges::count(names, each.name) == 0) names.push_back(each.name);
+      if (algo::count(names, each.name) == 0) names.push_back(each.name);
     }
   }
   std::vector<std::string> out;

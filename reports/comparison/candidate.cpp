@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/params.hpp"
 #include "reports/comparison/parts.hpp"
 
@@ -9,7 +10,7 @@ namespace rejoin::reports {
 
 const ComparedRun& typical_run(const ComparisonRecord& record, const RankedCandidate& result) {
   const auto runs = runs_of(record, result.strategy, result.cell);
-  const auto run = std::ranges::find_if(runs, [&](const ComparedRun& each) {
+  const auto run = algo::find_if(runs, [&](const ComparedRun& each) {
     return ranked_value(each, record.goal.minimize) == result.cost;
   });
   return run == runs.end() ? runs.front() : *run;
@@ -74,7 +75,7 @@ std::string ledger_metric(const ComparisonRecord& record) {
   const auto has_it = [&record](const ComparedRun& run) {
     return run.details.ledgers.contains(record.goal.minimize);
   };
-  return std::ranges::any_of(record.runs, has_it) ? record.goal.minimize : "repair_bytes";
+  return algo::any_of(record.runs, has_it) ? record.goal.minimize : "repair_bytes";
 }
 
 std::optional<Ledger> ledger_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
@@ -133,7 +134,7 @@ std::vector<const TimePart*> slow_parts(const TimeSplit& own, const TimeSplit* r
     if (excess(&part) > Duration() && excess(&part) >= std::max(gap / 4, own.total() / 20))
       out.push_back(&part);
   }
-  std::ranges::stable_sort(out, std::greater(), excess);
+  algo::stable_sort(out, std::greater(), excess);
   return out;
 }
 

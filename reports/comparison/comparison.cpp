@@ -1,16 +1,18 @@
 #include "reports/comparison/comparison.hpp"
 
 #include <algorithm>
-#include <set>
 #include <span>
 #include <string_view>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/shell_word.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
@@ -27,16 +29,16 @@ constexpr std::string_view kOperatorCosts[] = {
 
 std::vector<std::string> worth_showing(const ComparisonRecord& record) {
   if (!record.metrics.empty()) return record.metrics;
-  const std::set<std::string> known = metric_names(record);
+  const TreeSet<std::string> known = metric_names(record);
   std::vector<std::string> out = main_metrics(record);
-  std::erase_if(out, [&known](const std::string& name) { return !known.contains(name); });
+  algo::erase_if(out, [&known](const std::string& name) { return !known.contains(name); });
   for (const std::string_view name : kOperatorCosts) {
     const bool is_wanted = record.goal.is_asked && known.contains(std::string(name));
     if (is_wanted && !is_any_of(name, out)) out.emplace_back(name);
   }
   for (const std::string_view told : kTold) {
     const std::string name(told);
-    const bool any = std::ranges::any_of(record.runs, [&name](const ComparedRun& run) {
+    const bool any = algo::any_of(record.runs, [&name](const ComparedRun& run) {
       return metric_of(run, name).value_or(0) != 0;
     });
     if (any && !is_any_of(name, out)) out.push_back(name);
@@ -47,7 +49,7 @@ std::vector<std::string> worth_showing(const ComparisonRecord& record) {
 // ---- Of one strategy ---------------------------------------------------------------------------
 
 void count_broken(const ComparedRun& run, std::uint64_t seed, std::size_t cell,
-                  std::map<std::string, BrokenSummary>& broken) {
+                  TreeMap<std::string, BrokenSummary>& broken) {
   for (const BrokenInvariant& each : run.broken) {
     BrokenSummary& entry = broken[each.invariant];
     // The first to look at is one in which it was promised.
@@ -64,7 +66,7 @@ void count_broken(const ComparedRun& run, std::uint64_t seed, std::size_t cell,
 void take_lags(const ComparisonRecord& record, std::size_t strategy,
                std::optional<std::size_t> only, Outcome& out) {
   std::vector<std::string> order;
-  std::map<std::string, std::vector<std::int64_t>> copies;
+  TreeMap<std::string, std::vector<std::int64_t>> copies;
   std::size_t runs = 0;
   for (const ComparedRun& run : runs_of(record, strategy, only)) {
     if (run.end != RunEnd::whole) continue;
@@ -84,9 +86,9 @@ void take_lags(const ComparisonRecord& record, std::size_t strategy,
 }
 
 Outcome outcome_of(const ComparisonRecord& record, std::size_t strategy,
-                   std::optional<std::size_t> only, const std::set<std::string>& metrics) {
+                   std::optional<std::size_t> only, const TreeSet<std::string>& metrics) {
   Outcome out;
-  std::map<std::string, BrokenSummary> broken;
+  TreeMap<std::string, BrokenSummary> broken;
   for (std::uint64_t i = 0; i < record.seeds; ++i) {
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
       if (only && cell != *only) continue;
@@ -145,7 +147,7 @@ void judge_threshold(const ComparisonRecord& record, const Threshold& threshold,
     if (values.empty()) continue;
     out.actual = nearest_rank(values, percent_of(threshold.of));
     const auto whole =
-        std::ranges::count(runs_of(record, strategy, cell), RunEnd::whole, &ComparedRun::end);
+        algo::count(runs_of(record, strategy, cell), RunEnd::whole, &ComparedRun::end);
     // A seed that did not measure the metric has not met the limit.
     if (std::ssize(values) < whole) out.actual.reset();
     out.held = out.actual && *out.actual != kNever &&
@@ -160,7 +162,7 @@ void judge_thresholds(const ComparisonRecord& record, Analysis& analysis) {
     bool any = false;
     for (std::size_t s = 0; s < record.strategies.size(); ++s) {
       const std::string name = normal_name(record.strategies[s]);
-      if (!only.empty() && std::ranges::count(only, name, normal_name) == 0) continue;
+      if (!only.empty() && algo::count(only, name, normal_name) == 0) continue;
       any = true;
       judge_threshold(record, threshold, s, analysis);
     }
@@ -189,8 +191,8 @@ std::optional<std::int64_t> metric_of(const ComparedRun& run, const std::string&
   return !found->second && may_be_never(name) ? kNever : found->second;
 }
 
-std::set<std::string> metric_names(const ComparisonRecord& record) {
-  std::set<std::string> out;
+TreeSet<std::string> metric_names(const ComparisonRecord& record) {
+  TreeSet<std::string> out;
   for (const ComparedRun& run : record.runs) {
     for (const auto& [name, value] : run.metrics) out.insert(name);
   }
@@ -218,12 +220,12 @@ std::vector<std::string> main_metrics(const ComparisonRecord& record) {
     const auto has_recovery = [](const ComparedRun& run) {
       return run.metrics.contains("recovery_bytes");
     };
-    if (std::ranges::any_of(record.runs, has_recovery))
+    if (algo::any_of(record.runs, has_recovery))
       out.insert(out.begin() + 1, {"recovery_bytes", "idle_bytes_per_s", "converged_after_ns"});
     return out;
   }
   const auto varies = [&record](std::string_view prefix) {
-    return std::ranges::any_of(record.vary, [prefix](const VariedPath& each) {
+    return algo::any_of(record.vary, [prefix](const VariedPath& each) {
       return normal_name(each.path).starts_with(prefix);
     });
   };
@@ -288,7 +290,7 @@ std::vector<Paired> differences_of(const MetricValues& values, const MetricValue
 
 std::string failure_of(const ComparedRun& run) {
   if (run.end != RunEnd::whole) return "has an invalid run (" + run.says + ")";
-  const auto broken = std::ranges::find(run.broken, true, &BrokenInvariant::promised);
+  const auto broken = algo::find(run.broken, true, &BrokenInvariant::promised);
   return broken == run.broken.end() ? "" : "violates " + broken->invariant;
 }
 
@@ -297,7 +299,7 @@ bool Outcome::kept_its_word() const {
 }
 
 Promises Outcome::promises() const {
-  if (std::ranges::any_of(broken, [](const auto& each) { return each.promised != 0; })) {
+  if (algo::any_of(broken, [](const auto& each) { return each.promised != 0; })) {
     return Promises::broken;
   }
   if (!failed.empty()) return Promises::unknown;
@@ -320,7 +322,7 @@ MetricSummary summarise(const MetricValues& values, const MetricValues& referenc
   MetricSummary out;
   const std::vector<std::int64_t> sorted = sorted_of(values);
   out.n = sorted.size();
-  out.never = static_cast<std::size_t>(std::count(sorted.begin(), sorted.end(), kNever));
+  out.never = static_cast<std::size_t>(algo::count(sorted, kNever));
   if (sorted.empty()) return out;
   out.median = nearest_rank(sorted, 50);
   out.p10 = nearest_rank(sorted, 10);
@@ -341,9 +343,9 @@ Analysis analyse(const ComparisonRecord& record) {
   CHECK_THAT(record.seeds != 0 && record.reference < record.strategies.size());
   CHECK_THAT(record.runs.size() == record.strategies.size() * record.cells() * record.seeds);
   Analysis out;
-  const std::set<std::string> metrics = metric_names(record);
+  const TreeSet<std::string> metrics = metric_names(record);
   out.metrics = worth_showing(record);
-  std::set<std::string> shown(out.metrics.begin(), out.metrics.end());
+  TreeSet<std::string> shown(out.metrics.begin(), out.metrics.end());
   shown.insert(std::begin(kFrontMetrics), std::end(kFrontMetrics));
   for (const std::string& metric : main_metrics(record)) shown.insert(metric);
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
@@ -363,11 +365,11 @@ Analysis analyse(const ComparisonRecord& record) {
   compare_with_baseline(record, metrics, out);
   note_unchecked(record, out);
   const auto is_sound = [](const StrategySummary& each) { return each.all.kept_its_word(); };
-  out.failed = !std::ranges::all_of(out.strategies, is_sound) || !out.unchecked.empty() ||
-               std::ranges::any_of(record.confirmations,
-                                   [](auto& each) { return !failure_of(each.run).empty(); }) ||
-               !std::ranges::all_of(out.thresholds, &ThresholdSummary::held) ||
-               std::ranges::count(out.baseline, Change::worse, &BaselineSummary::change) != 0;
+  out.failed = !algo::all_of(out.strategies, is_sound) || !out.unchecked.empty() ||
+               algo::any_of(record.confirmations,
+                            [](auto& each) { return !failure_of(each.run).empty(); }) ||
+               !algo::all_of(out.thresholds, &ThresholdSummary::held) ||
+               algo::count(out.baseline, Change::worse, &BaselineSummary::change) != 0;
   return out;
 }
 

@@ -9,9 +9,7 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -20,7 +18,8 @@
 #include "model/comparison_record.hpp"
 #include "model/records/metrics.hpp"
 #include "model/records/recommendation.hpp"
-#include "reports/statistics.hpp"
+#include "model/tree_map.hpp"
+#include "reports/measured/statistics.hpp"
 
 namespace rejoin::reports {
 
@@ -71,9 +70,9 @@ enum class Promises : std::uint8_t {
 // What a strategy came to, over all cells or in one.
 struct Outcome {
   std::uint64_t runs = 0;
-  std::map<RunEnd, std::uint64_t> failed;  // runs that were not whole
-  std::vector<BrokenSummary> broken;       // by invariant
-  std::map<std::string, MetricSummary> metrics;
+  TreeMap<RunEnd, std::uint64_t> failed;  // runs that were not whole
+  std::vector<BrokenSummary> broken;      // by invariant
+  TreeMap<std::string, MetricSummary> metrics;
   std::uint64_t promising = 0;  // runs with a promise
   std::uint64_t checked = 0;    // runs in which a promise checked something
   // Nobody beats it in kFrontMetrics, of those that broke no promise. Over all cells: in each one.
@@ -176,7 +175,7 @@ inline constexpr const char* kServiceMetrics[] = {"lost_writes", "stale_reads", 
 // kServiceMetrics for systems, those of the detector or the placement if one strategy is run with
 // several of them, otherwise kFrontMetrics.
 [[nodiscard]] std::vector<std::string> main_metrics(const ComparisonRecord& record);
-[[nodiscard]] std::set<std::string> metric_names(const ComparisonRecord& record);
+[[nodiscard]] TreeSet<std::string> metric_names(const ComparisonRecord& record);
 
 // How a run fails a comparison: `violates no-stale-read`. Empty if it does not.
 [[nodiscard]] std::string failure_of(const ComparedRun& run);

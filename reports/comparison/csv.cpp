@@ -1,10 +1,10 @@
 // The runs of a comparison as CSV (RFC 4180), for spreadsheets.
-#include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/comparison.hpp"
-#include "reports/csv_row.hpp"
+#include "reports/export/csv_row.hpp"
 #include "reports/requests.hpp"
 #include "reports/values.hpp"
 
@@ -23,7 +23,7 @@ std::string names_of(const std::vector<BrokenInvariant>& broken, bool promised) 
 }  // namespace
 
 std::string comparison_csv(const ComparisonRecord& record) {
-  const std::set<std::string> metrics = metric_names(record);
+  const TreeSet<std::string> metrics = metric_names(record);
   CsvRows csv;
   csv.field("scenario").field("strategy");
   for (const VariedPath& each : record.vary) csv.field(each.path);
@@ -31,10 +31,10 @@ std::string comparison_csv(const ComparisonRecord& record) {
   for (const std::string& metric : metrics) csv.field(metric);
   if (record.scale > 1) csv.field("estimated_at_scale");
   if (!record.stopped.empty()) csv.field("stopped");
-  const bool has_omissions = std::ranges::any_of(
+  const bool has_omissions = algo::any_of(
       record.runs, [](const ComparedRun& run) { return !omission_codes(run.requests).empty(); });
   if (has_omissions) csv.field("not_exercised");
-  std::set<std::string> split_metrics;
+  TreeSet<std::string> split_metrics;
   for (const ComparedRun& run : record.runs) {
     for (const auto& [metric, split] : run.time_splits) split_metrics.insert(metric);
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/records/metrics.hpp"
 #include "reports/comparison/candidate.hpp"
@@ -182,7 +183,7 @@ std::string defeat_evidence(const ComparisonRecord& record, const RankedCandidat
 std::string harm_words(const ComparisonRecord& record, const RankedCandidate& result) {
   if (!result.defeat) {
     const auto runs = runs_of(record, result.strategy, result.cell);
-    const auto run = std::ranges::find_if(runs, lacks_halted_copy);
+    const auto run = algo::find_if(runs, lacks_halted_copy);
     return run == runs.end() ? "ok" : counted(run->details.halted.size(), "replica") + " halted";
   }
   const Defeat& defeat = *result.defeat;
@@ -207,7 +208,7 @@ std::string harm_words(const ComparisonRecord& record, const RankedCandidate& re
   const auto is_about_passes = [](const Bottleneck* each) { return each->is_about_passes; };
   if (waits_for_pass(defeat, run) &&
       (!phase_flag(defeat, run).empty() ||
-       std::ranges::any_of(bottlenecks_of(record, result), is_about_passes)))
+       algo::any_of(bottlenecks_of(record, result), is_about_passes)))
     return "next pass too late";
   if (is_above && defeat.subject == "failed_operations")
     return count(defeat.value, "operation") + " not served";

@@ -4,7 +4,9 @@
 #include <range/v3/view/chunk.hpp>
 #include <range/v3/view/indices.hpp>
 
+#include "model/algo.hpp"
 #include "reports/comparison/parts.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
@@ -40,13 +42,13 @@ std::vector<std::vector<Sample>> samples_of(const ComparisonRecord& record, std:
         {.size = *record.vary[path].sizes[place.value], .value = *value, .group = place.group});
   }
   // A race runs its later seeds only in some cells.
-  out.resize(static_cast<std::size_t>(std::ranges::count(cells, record.cells())));
+  out.resize(static_cast<std::size_t>(algo::count(cells, record.cells())));
   return out;
 }
 
 bool is_sized(const VariedPath& varied) {
   return varied.values.size() > 1 &&
-         std::ranges::all_of(varied.sizes, [](const auto& size) { return size && *size > 0; });
+         algo::all_of(varied.sizes, [](const auto& size) { return size && *size > 0; });
 }
 
 // Copies behind, on average over each of `slots` slots, in thousandths. Slots of runs are powers of
@@ -112,7 +114,7 @@ void add_fits(const ComparisonRecord& record, Analysis& analysis) {
     const auto has_size = [](const auto& value) {
       return value && *value != 0 && *value != kNever;
     };
-    if (std::ranges::none_of(values_of(record, s, metric), has_size)) continue;
+    if (algo::none_of(values_of(record, s, metric), has_size)) continue;
     analysis.fits.push_back({record.strategies[s], metric, varied.path,
                              fit_growth(samples_of(record, s, metric, path))});
   }

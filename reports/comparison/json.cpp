@@ -4,8 +4,10 @@
 // or "-inf", because JSON has no infinite numbers.
 
 #include "reports/json.hpp"
+#include "model/algo.hpp"
 #include "model/json_depth.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/advice/advice.hpp"
 #include "reports/comparison/advice/caveats.hpp"
 #include "reports/comparison/advice/caveats_json.hpp"
@@ -153,8 +155,8 @@ Json page_metric(const ComparisonRecord& record, const std::string& name) {
 Json page_outcome(const Outcome& outcome, const Analysis& analysis) {
   std::uint64_t invalid = 0;
   for (const auto& [end, runs] : outcome.failed) invalid += runs;
-  std::map<std::string, MetricSummary> metrics = outcome.metrics;
-  std::erase_if(metrics, [&](const auto& each) { return !analysis.shows(each.first); });
+  TreeMap<std::string, MetricSummary> metrics = outcome.metrics;
+  algo::erase_if(metrics, [&](const auto& each) { return !analysis.shows(each.first); });
   const Json copies =
       array_of(outcome.fine_curve, [](auto value) { return static_cast<double>(value) / 1'000; });
   return {{"invalid", invalid},
@@ -256,7 +258,7 @@ std::string cause_of(const ComparisonRecord& record, const Recommendation& condi
 std::uint64_t shown_seed(const ComparisonRecord& record, const RankedCandidate& result) {
   if (result.defeat) return result.defeat->witness;
   const auto runs = runs_of(record, result.strategy, result.cell);
-  const auto halted = std::ranges::find_if(runs, lacks_halted_copy);
+  const auto halted = algo::find_if(runs, lacks_halted_copy);
   return halted == runs.end() ? 0 : static_cast<std::uint64_t>(halted - runs.begin());
 }
 

@@ -2,7 +2,7 @@
 #include "reports/comparison/advice/caveats.hpp"
 #include "reports/comparison/omissions.hpp"
 #include "reports/comparison/tables.hpp"
-#include "reports/markup.hpp"
+#include "reports/export/markup.hpp"
 
 namespace rejoin::reports {
 

@@ -1,9 +1,7 @@
 #include "reports/comparison/omissions.hpp"
 
-#include <map>
-#include <set>
-
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "reports/requests.hpp"
 
 namespace rejoin::reports {
@@ -24,10 +22,10 @@ std::vector<std::string> comparison_omissions(const ComparisonRecord& record) {
   };
   struct Places {
     RequestLedger requests{};
-    std::set<std::string> strategies{};
-    std::set<std::string> cells{};
+    TreeSet<std::string> strategies{};
+    TreeSet<std::string> cells{};
   };
-  std::map<std::vector<std::string>, Places> by_sentences;
+  TreeMap<std::vector<std::string>, Places> by_sentences;
   for (std::size_t strategy = 0; strategy < record.strategies.size(); ++strategy) {
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
       const RequestLedger own = requests_in(record, strategy, cell);

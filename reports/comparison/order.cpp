@@ -1,6 +1,6 @@
 // Who has less than whom, and who is beaten by nobody.
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "reports/comparison/parts.hpp"
 
 namespace rejoin::reports {
@@ -51,7 +51,7 @@ void mark_fronts(const ComparisonRecord& record, Analysis& analysis) {
   for (std::size_t cell = 0; cell < record.cells(); ++cell) mark_front(record, cell, analysis);
   if (record.cells() == 1) return;
   for (StrategySummary& strategy : analysis.strategies) {
-    strategy.all.front = std::ranges::all_of(strategy.cells, &Outcome::front);
+    strategy.all.front = algo::all_of(strategy.cells, &Outcome::front);
   }
 }
 

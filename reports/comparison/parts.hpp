@@ -3,6 +3,7 @@
 
 #include <span>
 
+#include "model/tree_map.hpp"
 #include "reports/comparison/comparison.hpp"
 
 namespace rejoin::reports {
@@ -30,7 +31,7 @@ namespace rejoin::reports {
 void mark_fronts(const ComparisonRecord& record, Analysis& analysis);
 void add_fits(const ComparisonRecord& record, Analysis& analysis);
 void add_curves(const ComparisonRecord& record, Analysis& analysis);
-void compare_with_baseline(const ComparisonRecord& record, const std::set<std::string>& metrics,
+void compare_with_baseline(const ComparisonRecord& record, const TreeSet<std::string>& metrics,
                            Analysis& analysis);
 
 }  // namespace rejoin::reports

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/records/metrics.hpp"
 #include "reports/comparison/breakdown.hpp"
@@ -17,7 +18,7 @@ namespace {
 
 bool has_cell(const RankedCandidate& candidate, std::size_t strategy, std::size_t cell) {
   return candidate.strategy == strategy &&
-         std::ranges::count(candidate.parts(), cell, &RankedCandidate::cell) != 0;
+         algo::count(candidate.parts(), cell, &RankedCandidate::cell) != 0;
 }
 
 std::vector<std::string> assignments(const std::vector<SettingChange>& changes) {
@@ -45,7 +46,7 @@ std::string result_of(const ComparisonRecord& record, const RankedCandidate& res
                ? defeat_words(goal, result)
                : defeat_words(goal, result) + " in " +
                      record.recommendations.incidents[static_cast<std::size_t>(
-                         std::ranges::find(result.incidents, result.cell, &RankedCandidate::cell) -
+                         algo::find(result.incidents, result.cell, &RankedCandidate::cell) -
                          result.incidents.begin())];
   return (goal.maximizes               ? "reaches "
           : is_duration(goal.minimize) ? "takes "
@@ -76,7 +77,7 @@ std::vector<const Bottleneck*> bottlenecks_of(const ComparisonRecord& record,
 
 const Rematch* rematch_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
   const std::vector<Rematch>& all = record.reruns.rematches;
-  const auto found = std::ranges::find_if(all, [&candidate](const Rematch& each) {
+  const auto found = algo::find_if(all, [&candidate](const Rematch& each) {
     return rerun_words::has_cell(each.result, candidate.strategy, candidate.cell);
   });
   return found == all.end() ? nullptr : &*found;

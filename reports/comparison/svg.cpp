@@ -6,10 +6,11 @@
 #include <cmath>
 #include <limits>
 
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "reports/comparison/words.hpp"
-#include "reports/markup.hpp"
+#include "reports/export/markup.hpp"
 #include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
@@ -88,7 +89,7 @@ Axis axis_of(double low, double high, const std::vector<std::int64_t>& values,
   out.ticks.push_back(tick);
   while (tick < most && tick <= kMost / base) out.ticks.push_back(tick *= base);
   if (out.ticks.size() == 1) out.ticks.push_back(tick * base);
-  const bool has_zero = std::ranges::any_of(values, [](std::int64_t value) { return value <= 0; });
+  const bool has_zero = algo::any_of(values, [](std::int64_t value) { return value <= 0; });
   if (has_zero) out.gap = 0.15;
   return out;
 }

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/advice/advice.hpp"
 #include "reports/comparison/advice/caveats.hpp"
 #include "reports/comparison/advice/settings.hpp"
@@ -183,7 +185,7 @@ struct ComparisonSections {
   // All rows use the same scales.
   void staleness_over_time() {
     constexpr std::size_t kCharacters = 48;
-    if (std::ranges::all_of(rows, [](const auto& row) { return row.outcome->peak == 0; })) return;
+    if (algo::all_of(rows, [](const auto& row) { return row.outcome->peak == 0; })) return;
     std::size_t slots = 1;
     for (const OutcomeRow& row : rows) slots = std::max(slots, row.outcome->curve.size());
     const std::size_t step = (slots + kCharacters - 1) / kCharacters;
@@ -207,14 +209,13 @@ struct ComparisonSections {
 
   void staleness_by_step() {
     const auto is_behind = [](const OutcomeRow& row) {
-      return std::ranges::any_of(row.outcome->lags,
-                                 [](const auto& lag) { return lag.copies != 0; });
+      return algo::any_of(row.outcome->lags, [](const auto& lag) { return lag.copies != 0; });
     };
-    if (std::ranges::none_of(rows, is_behind)) return;
+    if (algo::none_of(rows, is_behind)) return;
     OutcomeColumns columns;
     for (const StepLag& step : rows.front().outcome->lags) {
       const auto cell = [&step](const Outcome& outcome) {
-        const auto lag = std::ranges::find(outcome.lags, step.label, &StepLag::label);
+        const auto lag = algo::find(outcome.lags, step.label, &StepLag::label);
         return Cell{lag == outcome.lags.end() ? "-" : grouped(lag->copies)};
       };
       columns.push_back({step.label, cell, Align::right});
@@ -265,13 +266,13 @@ struct ComparisonSections {
   }
 
   void exponents(const std::string& path) {
-    if (std::ranges::count(analysis.fits, path, &FitSummary::path) == 0) return;
+    if (algo::count(analysis.fits, path, &FitSummary::path) == 0) return;
     Table& table = add("Growth: metric ~ " + path + "^exponent", {{{record.subject},
                                                                    {"metric"},
                                                                    {"exponent", Align::right},
                                                                    {"95% interval", Align::right},
                                                                    {""}}});
-    std::set<std::string> errors;
+    TreeSet<std::string> errors;
     for (const FitSummary& each : analysis.fits) {
       if (each.path != path) continue;
       if (!each.fit) {

@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/advice/advice.hpp"
 #include "reports/comparison/advice/caveats.hpp"
 #include "reports/comparison/advice/settings.hpp"
@@ -70,8 +72,8 @@ class ComparisonText {
     page_.blank();
     warnings();
     // The harm of a built-in winner is clear from its hazard, but that of a system needs a look.
-    if (std::ranges::any_of(record_.caveats.attacks,
-                            [](const Attack& each) { return each.winner.is_external; }))
+    if (algo::any_of(record_.caveats.attacks,
+                     [](const Attack& each) { return each.winner.is_external; }))
       put_next_lines(page_, risk_commands(record_));
     const std::vector<NextCommand> failures = reproductions();
     const std::string again = compare_command(record_) + " -v";
@@ -110,7 +112,7 @@ class ComparisonText {
 
   void verdict() {
     say(headline_of(record_, analysis_), analysis_.failed ? Paint::bad : Paint::good);
-    std::map<FailureReason::Kind, std::vector<std::string>> reasons;
+    TreeMap<FailureReason::Kind, std::vector<std::string>> reasons;
     for (const auto& why : reasons_of(record_, analysis_))
       reasons[why.kind].push_back("- " + why.text);
     for (const auto& [kind, sentences] : reasons) say_some(sentences, Paint::bad, sentences.size());
@@ -179,7 +181,7 @@ class ComparisonText {
     say_whole(rematch_sentences(record_), wins > 1 ? 2 : 1, Paint::plain);
     caveats();
     // A matrix has too many causes for one screen. That of the closest candidate comes first.
-    if (is_matrix && std::ranges::all_of(all.conditions, &Recommendation::best)) return;
+    if (is_matrix && algo::all_of(all.conditions, &Recommendation::best)) return;
     say_some(why_sentences(record_, /*once=*/true), Paint::plain, is_matrix ? 0 : 1);
   }
 
@@ -224,8 +226,7 @@ class ComparisonText {
   void judgements() {
     if (const std::size_t all = analysis_.thresholds.size(); all != 0) {
       say(fmt::format("Thresholds met: {} of {}.",
-                      std::ranges::count(analysis_.thresholds, true, &ThresholdSummary::held),
-                      all));
+                      algo::count(analysis_.thresholds, true, &ThresholdSummary::held), all));
     }
     if (record_.baseline)
       say("Baseline " + record_.baseline->name + ": " + baseline_tally(analysis_));
@@ -234,7 +235,7 @@ class ComparisonText {
   // Rows are comparable only within a configuration, so they are grouped by it.
   void table() {
     std::vector<OutcomeRow> rows = rows_of(record_, analysis_);
-    std::ranges::stable_sort(rows, {}, &OutcomeRow::index);
+    algo::stable_sort(rows, {}, &OutcomeRow::index);
     std::vector<std::string> metrics =
         record_.metrics.empty() ? main_metrics(record_) : record_.metrics;
     if (record_.metrics.empty()) metrics.resize(std::min(metrics.size(), kMetricColumns));
@@ -248,8 +249,8 @@ class ComparisonText {
 
   [[nodiscard]] bool asks_for(const std::string& metric) const {
     const Goal& goal = record_.goal;
-    return goal.minimize == metric || std::ranges::count(record_.metrics, metric) != 0 ||
-           std::ranges::count(goal.require, metric, &Requirement::metric) != 0;
+    return goal.minimize == metric || algo::count(record_.metrics, metric) != 0 ||
+           algo::count(goal.require, metric, &Requirement::metric) != 0;
   }
 
   // Then the matrix has already shown its harm.
@@ -280,7 +281,7 @@ class ComparisonText {
     }
     // A recommendation has already said which candidates do not converge.
     if (!record_.goal.is_asked) say_some(convergence_warnings(analysis_), Paint::warn);
-    std::map<std::string, std::vector<std::string>> violators;
+    TreeMap<std::string, std::vector<std::string>> violators;
     for (const StrategySummary& strategy : analysis_.strategies) {
       if (is_disqualified_in_matrix(strategy.name)) continue;
       for (const BrokenSummary& each : strategy.all.broken) {

@@ -1,10 +1,10 @@
 // Says why a comparison shows no value for a metric, and what a value leaves out.
 #include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "reports/comparison/omissions.hpp"
 #include "reports/comparison/parts.hpp"
@@ -21,7 +21,7 @@ std::string reason_in(const ComparedRun& run, const std::string& metric) {
   if (const auto known = run.details.unmeasured.find(metric); known != run.details.unmeasured.end())
     return known->second;
   if (run.metrics.contains(metric) || run.metrics.contains("repair_bytes")) return {};
-  const auto spec = std::ranges::find(metric_specs(), metric, &MetricSpec::name);
+  const auto spec = algo::find(metric_specs(), metric, &MetricSpec::name);
   if (spec == metric_specs().end() || spec->of == MetricOf::workload) return {};
   if (spec->of == MetricOf::stores) return "the system does not show what its nodes store";
   return metric == "repair_bytes"
@@ -53,17 +53,17 @@ void add_later_traffic(const ComparisonRecord& record, std::vector<std::string>&
 std::vector<std::string> unmeasured_sentences(const ComparisonRecord& record) {
   std::vector<std::string> metrics = record.metrics.empty() ? main_metrics(record) : record.metrics;
   if (record.metrics.empty()) {
-    std::erase_if(metrics, [&record](const std::string& each) {
+    algo::erase_if(metrics, [&record](const std::string& each) {
       return !(record.goal.is_asked && each == record.goal.minimize) && each != "recovery_bytes" &&
              each != "converged_after_ns";
     });
   }
   // By reason and candidates.
-  std::map<std::pair<std::string, std::vector<std::string>>, std::vector<std::string>> groups;
+  TreeMap<std::pair<std::string, std::vector<std::string>>, std::vector<std::string>> groups;
   for (const std::string& metric : metrics) {
-    std::map<std::string, std::vector<std::string>> strategies;
+    TreeMap<std::string, std::vector<std::string>> strategies;
     for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-      std::set<std::string> reasons;
+      TreeSet<std::string> reasons;
       for (const ComparedRun& run : runs_of(record, s, {}))
         reasons.insert(unmeasured::reason_in(run, metric));
       reasons.erase("");
@@ -78,8 +78,7 @@ std::vector<std::string> unmeasured_sentences(const ComparisonRecord& record) {
                   (record.strategies.size() > 1 ? " in runs of " + join_words(strategies) : "") +
                   ": " + join_words(names) + ", because " + reason + ".");
   }
-  if (std::ranges::count(metrics, "recovery_bytes") != 0)
-    unmeasured::add_later_traffic(record, out);
+  if (algo::count(metrics, "recovery_bytes") != 0) unmeasured::add_later_traffic(record, out);
   return out;
 }
 

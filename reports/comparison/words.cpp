@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/shell_word.hpp"
 
 namespace rejoin::reports {
@@ -178,7 +180,7 @@ std::vector<std::string> baseline_gaps(const Analysis& analysis) {
 }
 
 std::string baseline_tally(const Analysis& analysis) {
-  std::map<Change, std::uint64_t> counts;
+  TreeMap<Change, std::uint64_t> counts;
   std::uint64_t hidden = 0;
   for (const BaselineSummary& each : analysis.baseline) {
     ++(each.change == Change::same || analysis.shows(each.metric) ? counts[each.change] : hidden);
@@ -317,7 +319,7 @@ std::vector<FailureReason> reasons_of(const ComparisonRecord& record, const Anal
 
 RunPosition first_ending(const ComparisonRecord& record, std::size_t strategy, RunEnd end) {
   const std::vector<RunPosition> runs = positions_of(record, strategy);
-  return *std::ranges::find(runs, end, [](const RunPosition& each) { return each.run.end; });
+  return *algo::find(runs, end, [](const RunPosition& each) { return each.run.end; });
 }
 
 std::string verdict_of(const ComparisonRecord& record, const Analysis& analysis) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "reports/explanation/explanation.hpp"
@@ -60,7 +61,7 @@ std::vector<Explanation::Link> links_with_moments(const Explanation& explanation
     const auto is_same = [&](const Explanation::Link& each) {
       return each.at == at && each.says == says;
     };
-    if (std::ranges::any_of(out, is_same)) return;
+    if (algo::any_of(out, is_same)) return;
     const auto next = std::ranges::upper_bound(out, at, {}, &Explanation::Link::at);
     out.insert(next, {at, next == out.begin() ? 0 : std::prev(next)->event, kind, std::move(says)});
   };

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <span>
 
+#include "model/algo.hpp"
 #include "reports/explanation/explanation.hpp"
 
 namespace rejoin::reports {
@@ -98,7 +99,7 @@ void put_log(Page& page, const Explanation::MergedLog& log, std::size_t count, s
   }
   page.table(table);
   std::string note;
-  if (std::ranges::any_of(lines, &Line::is_unusual))
+  if (algo::any_of(lines, &Line::is_unusual))
     note = "* No node logged such a line while the cluster was healthy.";
   if (const std::uint64_t omitted = log.omitted + log.lines.size() - lines.size(); omitted != 0)
     append_item(note, "Not shown: " + count_text(omitted, "other line") + '.', " ");
@@ -132,7 +133,7 @@ std::vector<Explanation::Link> main_links(std::vector<Explanation::Link> links, 
   static constexpr std::string_view kByImportance[] = {"violation", "moment", "log",      "fault",
                                                        "lost",      "copy",   "evidence", "client",
                                                        "write",     "state",  "message"};
-  const auto rank = [](const auto& link) { return std::ranges::find(kByImportance, link.kind); };
+  const auto rank = [](const auto& link) { return algo::find(kByImportance, link.kind); };
   while (links.size() > count) links.erase(std::ranges::max_element(links, {}, rank));
   return links;
 }
@@ -201,7 +202,7 @@ std::string explanation_summary(const Explanation& explanation, const Explanatio
   for (Explanation::Link& link : links)
     link.says = bounded_text(link.says, 2, options.width * 3 / 4);
   // The moments and their log lines stay, however long the conclusions are.
-  const auto least = static_cast<std::size_t>(std::ranges::count_if(links, [&](const auto& each) {
+  const auto least = static_cast<std::size_t>(algo::count_if(links, [&](const auto& each) {
     return explanation.moments &&
            (each.kind == "moment" || each.kind == "log" || each.kind == "violation");
   }));

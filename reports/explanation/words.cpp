@@ -1,8 +1,7 @@
 // The conclusions of an explanation, in sentences that claim no more than was measured.
 #include <fmt/format.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "reports/explanation/explanation.hpp"
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
@@ -57,7 +56,7 @@ Texts of_faults(const Explanation& all) {
   Texts shifting;
   for (const Explanation::Fault& fault : all.faults) {
     for (const std::string& label : fault.without.pinned) {
-      if (std::ranges::find(pinned, label) == pinned.end()) pinned.push_back(label);
+      if (algo::find(pinned, label) == pinned.end()) pinned.push_back(label);
     }
     if (fault.need == Explanation::Need::unneeded &&
         fault.without.result != Explanation::Result::fails && !fault.is_cure)
@@ -85,7 +84,7 @@ Texts of_reseeding(const Explanation& all) {
   if (all.curve.empty()) return {};
   Texts out;
   const bool undecided =
-      std::ranges::any_of(all.curve, [](const auto& point) { return point.undecided != 0; });
+      algo::any_of(all.curve, [](const auto& point) { return point.undecided != 0; });
   if (all.last_chance) {
     out.push_back("The last chance to pass was at " + of_turn(*all.last_chance, all.weathers));
     if (all.last_chance->before <= 3)
@@ -96,7 +95,7 @@ Texts of_reseeding(const Explanation& all) {
     const auto has_none = [&all](const Explanation::Point& point) {
       return point.passed == 0 && point.event < all.last_chance->event;
     };
-    if (std::ranges::any_of(all.curve, has_none))
+    if (algo::any_of(all.curve, has_none))
       out.emplace_back("No run passed from one earlier point, so the pass rate also rises.");
   } else {
     out.push_back(std::string("No reseeded run passed, including those reseeded from the start.") +
@@ -146,7 +145,7 @@ Texts of_chain(const Explanation::Chain& chain) {
   } else if (!chain.links.empty()) {
     out.emplace_back("The exact cause is unknown. The events below are related to the failure.");
   }
-  if (std::ranges::count(chain.links, "client", &Explanation::Link::kind) != 0) {
+  if (algo::count(chain.links, "client", &Explanation::Link::kind) != 0) {
     out.emplace_back(
         "A name like client-1/7 stands for request 7 of client-1, and for the value that it "
         "writes.");

@@ -1,13 +1,13 @@
 #include <fmt/format.h>
 
 #include <range/v3/view/join.hpp>
-#include <set>
 
-#include "reports/csv_row.hpp"
-#include "reports/measured/measured.hpp"
+#include "model/tree_map.hpp"
+#include "reports/export/csv_row.hpp"
+#include "reports/export/tables.hpp"
 #include "reports/requests.hpp"
-#include "reports/run/run_page.hpp"
-#include "reports/run/tables.hpp"
+#include "reports/run/measured_table.hpp"
+#include "reports/run/outcomes.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
@@ -28,7 +28,7 @@ CsvRows csv_with_header(const std::vector<std::string>& names) {
 }  // namespace
 
 std::string metrics_csv(const std::vector<std::vector<RunRecord>>& files) {
-  std::set<std::string> names;
+  TreeSet<std::string> names;
   bool any_own = false;
   bool has_omissions = false;
   for (const RunRecord& record : files | ranges::views::join) {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
+#include "reports/export/markup.hpp"
 #include "reports/export/pictures.hpp"
-#include "reports/markup.hpp"
 #include "reports/run/transactions.hpp"
 
 namespace rejoin::reports {
@@ -99,14 +99,14 @@ class SequenceDiagram {
 
   std::string draw(std::size_t messages_max) {
     add_messages();
-    std::ranges::sort(lines_, {},
+    algo::stable_sort(lines_, {},
                       [](const Line& line) { return std::pair(line.event, line.order); });
     const std::size_t gone = lines_.size() > messages_max ? lines_.size() - messages_max : 0;
     lines_.erase(lines_.begin(), lines_.begin() + static_cast<std::ptrdiff_t>(gone));
     const std::uint64_t first = lines_.empty() ? 0 : lines_.front().event;
     add_facts(first);
     add_ghosts();
-    std::ranges::stable_sort(lines_, {}, &Line::event);
+    algo::stable_sort(lines_, {}, &Line::event);
     return put(gone);
   }
 
@@ -140,7 +140,7 @@ class SequenceDiagram {
       if (is_past(m)) all.push_back(&m);
     }
     const auto keep = [&all](auto wanted) {
-      if (std::ranges::any_of(all, wanted)) std::erase_if(all, std::not_fn(wanted));
+      if (algo::any_of(all, wanted)) algo::erase_if(all, std::not_fn(wanted));
     };
     keep([](const auto* m) {
       return m->purpose == Purpose::foreground || m->purpose == Purpose::repair;
@@ -152,7 +152,7 @@ class SequenceDiagram {
     }
     if (!target_.transactions.empty()) {
       keep([this](const auto* m) {
-        return std::ranges::count(target_.transactions, transaction_of(*m)) != 0;
+        return algo::count(target_.transactions, transaction_of(*m)) != 0;
       });
     }
     // An arrow stands where its message arrived, with that time: times run downwards.
@@ -169,10 +169,10 @@ class SequenceDiagram {
 
   void add_facts(std::uint64_t first) {
     constexpr std::size_t kFactsMax = 20;
-    static const std::map<std::string, std::string> kLifeEvents = {{"ProcessCrashed", "crashes"},
-                                                                   {"ProcessStarted", "starts"},
-                                                                   {"ProcessHalted", "halts"},
-                                                                   {"DiskWiped", "loses its disk"}};
+    static const TreeMap<std::string, std::string> kLifeEvents = {{"ProcessCrashed", "crashes"},
+                                                                  {"ProcessStarted", "starts"},
+                                                                  {"ProcessHalted", "halts"},
+                                                                  {"DiskWiped", "loses its disk"}};
     std::size_t shown = 0;
     for (auto fact = events_.facts.rbegin(); fact != events_.facts.rend(); ++fact) {
       const std::string& kind = events_.fact_kinds[fact->kind];
@@ -205,7 +205,7 @@ class SequenceDiagram {
   }
 
   [[nodiscard]] std::string put(std::size_t gone) const {
-    std::set<std::uint32_t> hosts;
+    TreeSet<std::uint32_t> hosts;
     for (const Line& line : lines_) hosts.insert({line.from, line.to});
     const std::uint32_t end = target_.host != RunEvents::kNone ? target_.host
                               : hosts.empty()                  ? 0
@@ -246,7 +246,7 @@ std::vector<std::uint64_t> causal_past(const RunEvents& events, std::uint64_t ev
     if (message.arrived) arrivals[message.to].push_back(&message);
   }
   for (auto& list : arrivals) {
-    std::ranges::sort(list, {},
+    algo::stable_sort(list, {},
                       [](const auto* m) { return std::pair(m->arrive_event, m->serial); });
   }
   // Each arrival is taken once, as the bound of its host rises; bounds only rise.

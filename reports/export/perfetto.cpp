@@ -1,12 +1,13 @@
 #include <algorithm>
-#include <map>
 #include <optional>
 
+#include "model/algo.hpp"
 #include "model/text/json_writer.hpp"
+#include "model/tree_map.hpp"
 #include "reports/export/pictures.hpp"
+#include "reports/html/page_rows.hpp"
 #include "reports/json.hpp"
-#include "reports/run/page_rows.hpp"
-#include "reports/run/run_page.hpp"
+#include "reports/run/outcomes.hpp"
 #include "sim/history/transport.hpp"
 
 namespace rejoin::reports {
@@ -103,8 +104,8 @@ class Writer {
       slices.push_back({ns(message.sent), &message, false});
       if (message.arrived) slices.push_back({ns(*message.arrived), &message, true});
     }
-    std::ranges::stable_sort(slices, {}, &Slice::at);
-    std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<std::size_t>> threads;
+    algo::stable_sort(slices, {}, &Slice::at);
+    TreeMap<std::pair<std::uint32_t, std::uint32_t>, std::vector<std::size_t>> threads;
     std::vector<std::int64_t> sent(events_.messages.size());
     for (std::size_t i = 0; i < slices.size(); ++i) {
       Slice& slice = slices[i];

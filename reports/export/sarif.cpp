@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <string_view>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
@@ -48,7 +49,7 @@ std::vector<SarifRule> rules_of(const std::vector<SarifFailure>& failures, const
   std::vector<SarifRule> out = tool.invariants;
   out.insert(out.end(), other_rules().begin(), other_rules().end());
   for (const SarifFailure& failure : failures) {
-    if (std::ranges::count(out, failure.rule, &SarifRule::name) != 0) continue;
+    if (algo::count(out, failure.rule, &SarifRule::name) != 0) continue;
     out.push_back({failure.rule, failure.rule, ""});
   }
   return out;
@@ -144,7 +145,7 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
   for (const ReplayedFailure& each : record.replayed) {
     if (each.outcome == ReplayedFailure::Outcome::mended) continue;
     // Seeds that showed it again have told of it.
-    const bool told = std::ranges::count(all_groups(record), each.slug, &FailureGroup::slug) != 0;
+    const bool told = algo::count(all_groups(record), each.slug, &FailureGroup::slug) != 0;
     const auto as_saved =
         each.was_undecided ? ReplayedFailure::Outcome::unknown : ReplayedFailure::Outcome::fails;
     if (told && each.outcome == as_saved) continue;
@@ -174,7 +175,7 @@ std::string sarif(const std::vector<SarifFailure>& failures, const SarifTool& to
   const std::vector<SarifRule> rules = rules_of(failures, tool);
   const Json described = array_of(rules, rule_json);
   const Json results = array_of(failures, [&](const SarifFailure& failure) {
-    const auto rule = std::ranges::find(rules, failure.rule, &SarifRule::name);
+    const auto rule = algo::find(rules, failure.rule, &SarifRule::name);
     return result_json(failure, static_cast<std::size_t>(rule - rules.begin()), tool);
   });
   Json out{
@@ -229,7 +230,7 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
       if (history.has_returned()) all[i].regression = history.text();
     }
   }
-  return sarif(all, tool, std::ranges::any_of(records, &CampaignRecord::interrupted), warnings);
+  return sarif(all, tool, algo::any_of(records, &CampaignRecord::interrupted), warnings);
 }
 
 }  // namespace rejoin::reports

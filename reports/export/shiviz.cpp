@@ -1,17 +1,18 @@
 #include <algorithm>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
+#include "reports/export/markup.hpp"
 #include "reports/export/pictures.hpp"
-#include "reports/markup.hpp"
-#include "reports/run/run_page.hpp"
+#include "reports/html/run_page.hpp"
 
 namespace rejoin::reports {
 
 namespace {
 
-using Clock = std::map<std::uint32_t, std::uint64_t>;  // by host
+using Clock = TreeMap<std::uint32_t, std::uint64_t>;  // by host
 
 // What ShiViz is to parse the lines with: its own default, for it reads the first line so.
 constexpr std::string_view kParser = "(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)";
@@ -69,11 +70,11 @@ std::vector<Item> items_of(const RunEvents& events) {
 std::string shiviz_log(const RunRecord& record, RunEvents events, const ShivizLimits& limits) {
   // Facts that are told again and again are not worth a place on a host's line.
   const std::size_t routine =
-      std::erase_if(events.facts, [](const RunEvents::FactRow& fact) { return fact.routine; });
+      algo::erase_if(events.facts, [](const RunEvents::FactRow& fact) { return fact.routine; });
   events.hidden.facts += routine;
   thin(events, {.messages = limits.messages, .facts = limits.facts}, marks_of(record, events));
   Log log(events);
-  std::map<std::uint64_t, Clock> sent;  // by serial
+  TreeMap<std::uint64_t, Clock> sent;  // by serial
   for (const Item& item : items_of(events)) {
     if (item.order == 1) {
       const RunEvents::FactRow& fact = events.facts[item.index];

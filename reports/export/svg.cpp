@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "reports/export/markup.hpp"
 #include "reports/export/pictures.hpp"
-#include "reports/markup.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {

@@ -7,8 +7,10 @@
 #include <memory>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "reports/measured/predictions.hpp"
-#include "reports/statistics.hpp"
+#include "reports/measured/statistics.hpp"
+#include "reports/run/measured_table.hpp"
 
 namespace rejoin::reports {
 
@@ -23,7 +25,7 @@ using Unit = Measurement::Unit;
 std::vector<Target> targets_of(const Measurement& measurement) {
   std::vector<Target> out = measurement.targets;
   const Target mean{.statistic = measurement.unit == Unit::share ? "share" : "mean"};
-  const bool has_mean = std::ranges::any_of(out, [](const Target& each) { return !each.quantile; });
+  const bool has_mean = algo::any_of(out, [](const Target& each) { return !each.quantile; });
   if (out.empty() && measurement.unit != Unit::share) {
     return {
         mean, {.statistic = "p50", .quantile = 500'000}, {.statistic = "p99", .quantile = 990'000}};
@@ -32,24 +34,15 @@ std::vector<Target> targets_of(const Measurement& measurement) {
   return out;
 }
 
-std::string wanted_text(const Target& target, Unit unit) {
-  if (target.value) return measured_text(target.value, unit);
-  if (target.at_least && target.at_most) {
-    return measured_text(target.at_least, unit) + ".." + measured_text(target.at_most, unit);
-  }
-  if (target.at_least) return ">= " + measured_text(target.at_least, unit);
-  return target.at_most ? "<= " + measured_text(target.at_most, unit) : "";
-}
-
 // `sorted` is not empty.
 void estimate(const std::vector<std::int64_t>& sorted, MeasuredRow& row) {
   const auto is_outcome = [](std::int64_t each) { return each == 0 || each == kSampleOne; };
   Estimate found;
   if (row.target.quantile) {
     found = quantile_estimate(sorted, *row.target.quantile);
-  } else if (row.unit == Unit::share && std::ranges::all_of(sorted, is_outcome)) {
-    found = share_estimate(static_cast<std::size_t>(std::ranges::count(sorted, kSampleOne)),
-                           sorted.size(), kSampleOne);
+  } else if (row.unit == Unit::share && algo::all_of(sorted, is_outcome)) {
+    found = share_estimate(static_cast<std::size_t>(algo::count(sorted, kSampleOne)), sorted.size(),
+                           kSampleOne);
   } else {
     found = mean_estimate(sorted);
   }
@@ -88,7 +81,7 @@ void add_rows(const Measurement& measurement, std::size_t index,
         has_interval ? "; if the run ended too early, add a step that waits for the event" : "");
     // Otherwise the gap misses every expectation.
     const auto is_expected = [](const Target& each) { return each.at_least || each.at_most; };
-    if (std::ranges::none_of(measurement.targets, is_expected)) table.warnings.push_back(gap);
+    if (algo::none_of(measurement.targets, is_expected)) table.warnings.push_back(gap);
   }
   for (const Target& target : targets_of(measurement)) {
     MeasuredRow row{.name = measurement.name,
@@ -113,16 +106,6 @@ std::string extremes_of(std::size_t measurement, const std::vector<RunRecord>& t
   return "the lowest sample is from seed " + std::to_string(low.second) +
          ", and the highest from seed " + std::to_string(high.second) +
          ". A run of one seed, with `--set trials=1`, names the faults that cause its result";
-}
-
-// Each source once, in order of appearance.
-std::vector<std::string> sources_of(const std::vector<const MeasuredTable*>& tables) {
-  std::vector<std::string> out;
-  for (const MeasuredTable* table : tables) {
-    if (!table->source.empty() && std::ranges::count(out, table->source) == 0)
-      out.push_back(table->source);
-  }
-  return out;
 }
 
 }  // namespace
@@ -160,8 +143,8 @@ void add_measured(const Measurements& measurements, const Schedule& schedule, bo
   const std::vector<std::string> misses = measured_misses(trials);
   if (trials.size() > 1 || misses.empty()) return;
   for (const std::string& miss : misses) {
-    const MeasuredRow& row = *std::ranges::find(record.measured->rows, miss, &MeasuredRow::miss);
-    const Measurement& its = *std::ranges::find(measurements.all, row.name, &Measurement::name);
+    const MeasuredRow& row = *algo::find(record.measured->rows, miss, &MeasuredRow::miss);
+    const Measurement& its = *algo::find(measurements.all, row.name, &Measurement::name);
     Diagnosis missed{"measurement", miss};
     missed.fields["cause"] = row.name + (row.samples == 0 ? "" : "." + row.target.statistic);
     if (its.kind == Measurement::Kind::fresh_reads && row.value < row.target.at_least)
@@ -175,123 +158,6 @@ void add_measured(const Measurements& measurements, const Schedule& schedule, bo
   }
   if (record.verdict == Verdict::fail || record.verdict == Verdict::unbounded) return;
   record.decide(Verdict::fail, {"measurement", misses.front()});
-}
-
-void add_measured(const Measurements& measurements, const Schedule& schedule, bool expectations,
-                  RunRecord& only_trial) {
-  std::vector<RunRecord> trials(1);
-  std::swap(trials.front(), only_trial);
-  add_measured(measurements, schedule, expectations, trials);
-  std::swap(trials.front(), only_trial);
-}
-
-const MeasuredTable* measured_of(const std::vector<RunRecord>& trials) {
-  return trials.empty() ? nullptr : trials.front().measured.get();
-}
-
-std::string measured_cause(const std::vector<RunRecord>& trials, const std::string& miss) {
-  return std::ranges::find(measured_of(trials)->rows, miss, &MeasuredRow::miss)->cause;
-}
-
-std::vector<std::string> measured_misses(const std::vector<RunRecord>& trials) {
-  std::vector<std::string> out;
-  const MeasuredTable* const table = measured_of(trials);
-  if (table == nullptr) return out;
-  for (const MeasuredRow& row : table->rows) {
-    if (!row.miss.empty() && std::ranges::count(out, row.miss) == 0) out.push_back(row.miss);
-  }
-  return out;
-}
-
-std::string measured_text(std::optional<double> value, Measurement::Unit unit) {
-  if (!value) return "-";
-  const auto digits = [](double number) {
-    return std::abs(number) >= 10'000 ? fmt::format("{:.0f}", number)
-                                      : fmt::format("{:.4g}", number);
-  };
-  switch (unit) {
-    case Measurement::Unit::nanoseconds:
-      return *value < 1e9 ? digits(*value / 1e6) + "ms" : digits(*value / 1e9) + "s";
-    case Measurement::Unit::bytes:
-      return readable_bytes(static_cast<std::uint64_t>(std::max(*value, 0.0)));
-    case Measurement::Unit::share:
-      return digits(*value * 100 / kSampleOne) + "%";
-    case Measurement::Unit::number:
-      break;
-  }
-  return digits(*value / kSampleOne);
-}
-
-Table measured_table(const std::vector<const MeasuredTable*>& tables) {
-  const std::vector<std::string> sources = measured::sources_of(tables);
-  const bool is_published =
-      std::ranges::none_of(tables, [](const auto* table) { return table->source.empty(); });
-  Table out{{{"measurement"},
-             {is_published ? "published" : "expected", Align::right},
-             {"measured", Align::right},
-             {"95% interval", Align::right},
-             {"within", Align::right},
-             {"predicted", Align::right},
-             {""}}};
-  for (const MeasuredTable* table : tables) {
-    const bool is_grouped = tables.size() > 1;
-    if (is_grouped) {
-      const auto source = std::ranges::find(sources, table->source);
-      const std::string mark =
-          source == sources.end() ? "" : fmt::format(" [{}]", source - sources.begin() + 1);
-      out.rows.emplace_back(out.columns.size()).front() = {table->scenario + mark, Paint::strong};
-    }
-    for (const MeasuredRow& row : table->rows) {
-      const auto text = [&row](std::optional<double> value) {
-        return measured_text(value, row.unit);
-      };
-      const std::string wanted = measured::wanted_text(row.target, row.unit);
-      out.rows.push_back(
-          {{(is_grouped ? "  " : "") + row.name + " " + row.target.statistic},
-           {wanted},
-           {text(row.value)},
-           {row.interval ? text((*row.interval)[0]) + ".." + text((*row.interval)[1]) : "",
-            Paint::dim},
-           {row.target.tolerance},
-           {row.predicted ? text(row.predicted) : ""},
-           row.miss.empty() ? Cell{wanted.empty() ? "" : "ok", Paint::good}
-                            : Cell{"MISSED", Paint::bad}});
-    }
-  }
-  // Columns that no row uses.
-  for (std::size_t column = out.columns.size(); column-- > 0;) {
-    if (std::ranges::any_of(out.rows,
-                            [column](const auto& row) { return !row[column].text.empty(); }))
-      continue;
-    const auto offset = static_cast<std::ptrdiff_t>(column);
-    out.columns.erase(out.columns.begin() + offset);
-    for (std::vector<Cell>& row : out.rows) row.erase(row.begin() + offset);
-  }
-  return out;
-}
-
-std::vector<Cell> measured_notes(const std::vector<const MeasuredTable*>& tables) {
-  std::vector<Cell> out;
-  const bool is_grouped = tables.size() > 1;
-  for (const std::string& source : measured::sources_of(tables)) {
-    out.push_back(
-        {(is_grouped ? fmt::format("[{}] ", out.size() + 1) : "Source: ") + source, Paint::dim});
-  }
-  for (const MeasuredTable* table : tables) {
-    const std::string where = is_grouped ? " in " + table->scenario : "";
-    if (!table->fitted.empty())
-      out.push_back({"Fitted" + where + ": " + table->fitted, Paint::dim});
-    for (const std::string& warning : table->warnings)
-      out.push_back({fmt::format("Warning{}: {}", where, warning), Paint::warn});
-  }
-  return out;
-}
-
-void put_measured(Page& page, const std::vector<const MeasuredTable*>& tables) {
-  page.table(measured_table(tables));
-  const std::vector<Cell> notes = measured_notes(tables);
-  if (!notes.empty()) page.blank();
-  for (const Cell& note : notes) page.paragraph(note.text, 2, 6, note.paint);
 }
 
 }  // namespace rejoin::reports

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <vector>
 
-#include "reports/statistics.hpp"
+#include "reports/measured/statistics.hpp"
 
 namespace rejoin::reports {
 

@@ -2,10 +2,11 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
-#include "reports/measured/measured.hpp"
+#include "model/tree_map.hpp"
 #include "reports/run/caveats.hpp"
-#include "reports/statistics.hpp"
+#include "reports/run/measured_table.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
@@ -23,13 +24,13 @@ void put_big_endian(Bytes& out, std::uint64_t word) {
 std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials) {
   std::vector<const RunRecord*> out;
   for (const RunRecord& trial : trials) out.push_back(&trial);
-  std::ranges::stable_sort(out, {}, &RunRecord::seed);
+  algo::stable_sort(out, {}, &RunRecord::seed);
   return out;
 }
 
 const RunRecord& featured_trial(const std::vector<RunRecord>& trials) {
   const auto ordered = in_seed_order(trials);
-  const auto failed = std::ranges::find_if(
+  const auto failed = algo::find_if(
       ordered, [](const RunRecord* trial) { return trial->verdict != Verdict::pass; });
   return failed == ordered.end() ? *ordered.front() : **failed;
 }
@@ -38,7 +39,7 @@ Verdict worst_verdict(const std::vector<RunRecord>& trials) {
   if (trials.size() > 1 && !measured_misses(trials).empty()) return Verdict::fail;
   for (const Verdict verdict :
        {Verdict::fail, Verdict::unbounded, Verdict::unknown, Verdict::vacuous}) {
-    if (std::ranges::count(trials, verdict, &RunRecord::verdict) != 0) return verdict;
+    if (algo::count(trials, verdict, &RunRecord::verdict) != 0) return verdict;
   }
   return Verdict::pass;
 }
@@ -54,9 +55,9 @@ Hash128 digest_of(const std::vector<RunRecord>& trials) {
   return hash128(all);
 }
 
-std::map<std::string, Spread> spreads(const std::vector<RunRecord>& trials) {
-  std::map<std::string, Spread> out;
-  std::map<std::string, std::vector<std::int64_t>> present;
+TreeMap<std::string, Spread> spreads(const std::vector<RunRecord>& trials) {
+  TreeMap<std::string, Spread> out;
+  TreeMap<std::string, std::vector<std::int64_t>> present;
   for (const RunRecord* trial : in_seed_order(trials)) {
     for (const auto& [name, value] : trial->metrics) {
       ++(value ? out[name].count : out[name].absent);
@@ -94,12 +95,12 @@ TrialSums sums_of(const std::vector<RunRecord>& trials) {
     for (const auto& [name, why] : trial->unjudged) sums.unjudged.try_emplace(name, why);
     for (const auto& [name, count] : trial->injected) sums.injected[name] += count;
   }
-  std::erase_if(sums.unjudged, [&](const auto& each) { return sums.judged[each.first] != 0; });
+  algo::erase_if(sums.unjudged, [&](const auto& each) { return sums.judged[each.first] != 0; });
   return sums;
 }
 
 std::vector<FaultTotal> fault_totals(const RunRecord& record) {
-  std::map<std::pair<std::string, std::string>, FaultTotal> totals;
+  TreeMap<std::pair<std::string, std::string>, FaultTotal> totals;
   for (const FaultRecord& fault : record.faults) {
     FaultTotal& total = totals[{fault.fault, fault.of}];
     total.fault = fault.fault;

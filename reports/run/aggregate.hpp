@@ -5,11 +5,11 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::reports {
 
@@ -33,7 +33,7 @@ struct Spread {
 [[nodiscard]] Verdict worst_verdict(const std::vector<RunRecord>& trials);
 // Of one run its own; of several hash128 over their digests (16 bytes each, big-endian) in order.
 [[nodiscard]] Hash128 digest_of(const std::vector<RunRecord>& trials);
-[[nodiscard]] std::map<std::string, Spread> spreads(const std::vector<RunRecord>& trials);
+[[nodiscard]] TreeMap<std::string, Spread> spreads(const std::vector<RunRecord>& trials);
 
 struct TrialSums {
   std::int64_t virtual_ns = 0;
@@ -43,9 +43,9 @@ struct TrialSums {
   std::uint64_t bytes = 0;
   std::array<std::uint64_t, kPurposeCount> messages_by_purpose{};
   std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
-  std::map<std::string, std::uint64_t> judged;
-  std::map<std::string, std::string> unjudged;  // in no trial; why, in the first
-  std::map<std::string, std::uint64_t> injected;
+  TreeMap<std::string, std::uint64_t> judged;
+  TreeMap<std::string, std::string> unjudged;  // in no trial; why, in the first
+  TreeMap<std::string, std::uint64_t> injected;
   VerdictScope scope;
 };
 [[nodiscard]] TrialSums sums_of(const std::vector<RunRecord>& trials);

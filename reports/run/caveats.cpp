@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/requests.hpp"
 #include "reports/terminal/page.hpp"
 
@@ -36,38 +36,38 @@ bool is_said_elsewhere(const Diagnosis& warning, const RunRecord& trial) {
   const auto repeats = [&warning](const std::string& text) {
     return text.find(warning.says) != std::string::npos;
   };
-  return repeats(trial.reason.says) ||
-         std::ranges::any_of(trial.cause_details,
-                             [&](const auto& each) { return repeats(trial.cause_of(each.first)); });
+  return repeats(trial.reason.says) || algo::any_of(trial.cause_details, [&](const auto& each) {
+           return repeats(trial.cause_of(each.first));
+         });
 }
 
 // Internal audits excuse much that says nothing about the data or the clients.
 std::vector<std::string> brief_gaps_of(std::span<const RunRecord> trials, const ScopeReport& sums) {
   VerdictScope scope = sums.scope;
-  std::map<std::string, bool> is_internal;  // by excuse
+  TreeMap<std::string, bool> is_internal;  // by excuse
   for (const RunRecord& trial : trials) {
     for (const Violation& each : trial.excused) {
       is_internal.try_emplace(each.excuse, true).first->second &=
           trial.scope.internal.contains(each.invariant) || !trial.judged.contains(each.invariant);
     }
   }
-  std::erase_if(scope.excused, [&](const auto& each) { return is_internal[each.first]; });
+  algo::erase_if(scope.excused, [&](const auto& each) { return is_internal[each.first]; });
   return ScopeReport{sums.judged, scope, trials.size()}.brief_gaps();
 }
 
 // Returns the first warning of each kind, and the number of different warnings of that kind.
 std::vector<std::pair<Diagnosis, std::size_t>> warnings_by_kind(std::span<const RunRecord> trials) {
   std::vector<std::pair<Diagnosis, std::size_t>> out;
-  std::map<std::pair<std::string, std::string>, std::size_t> indexes;
-  std::set<std::string> seen;
+  TreeMap<std::pair<std::string, std::string>, std::size_t> indexes;
+  TreeSet<std::string> seen;
   for (const RunRecord& trial : trials) {
-    std::map<std::string, std::size_t> occurrences;
+    TreeMap<std::string, std::size_t> occurrences;
     for (const Diagnosis& warning : trial.warnings()) {
       if (is_said_elsewhere(warning, trial)) continue;
       // A run repeats some warnings for each subject. The others are alike only across trials.
-      const bool has_subject = std::ranges::any_of(
-          std::array{"step", "node", "client", "condition"},
-          [&warning](const char* field) { return warning.fields.contains(field); });
+      const bool has_subject =
+          algo::any_of(std::array{"step", "node", "client", "condition"},
+                       [&warning](const char* field) { return warning.fields.contains(field); });
       const std::string variant =
           has_subject ? warning.field("condition") : std::to_string(++occurrences[warning.code]);
       if (!seen.insert(warning.says).second) continue;
@@ -95,7 +95,7 @@ bool had_effect(const FaultRecord& fault) {
 std::vector<std::string> run_caveats(std::span<const RunRecord> trials, const ScopeReport& sums,
                                      Verdict worst) {
   using caveat_parts::kWarningsMax;
-  std::map<std::string, std::uint64_t> effective;  // steps, by fault
+  TreeMap<std::string, std::uint64_t> effective;  // steps, by fault
   for (const RunRecord& trial : trials) {
     for (const FaultRecord& each : trial.faults)
       effective[each.fault] += had_effect(each) ? 1U : 0U;
@@ -129,8 +129,8 @@ std::vector<std::string> run_caveats(std::span<const RunRecord> trials, const Sc
     if (!names.empty())
       out.push_back(fmt::format("{}: {}", title, first_items(names, caveat_parts::kNamesMax)));
   };
-  std::map<std::string, std::uint64_t> invariants;
-  std::map<std::string, std::uint64_t> goals;
+  TreeMap<std::string, std::uint64_t> invariants;
+  TreeMap<std::string, std::uint64_t> goals;
   for (const auto& [name, count] : sums.judged) {
     if (sums.scope.undecided.contains(name)) continue;
     if (!is_search_goal(name) && sums.scope.requests.find(RequestKind::invariant, name) == nullptr)

@@ -1,10 +1,10 @@
 #include "reports/run/failures.hpp"
 
-#include <algorithm>
-#include <set>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "reports/cause/json.hpp"
 
 namespace rejoin::reports {
@@ -19,7 +19,7 @@ std::string RunFailure::symptom() const {
 
 std::vector<RunFailure> ordered_failures(const RunRecord& record) {
   std::vector<RunFailure> out;
-  std::set<std::string> names;
+  TreeSet<std::string> names;
   const auto add = [&](const std::string& name, const Violation* violation) {
     if (!names.insert(name).second) return;
     RunFailure& failure = out.emplace_back(RunFailure{name, violation});
@@ -29,7 +29,7 @@ std::vector<RunFailure> ordered_failures(const RunRecord& record) {
   for (const Violation& each : record.violations) add(each.invariant, &each);
   if (record.cause_details.contains(record.reason.says)) add(record.reason.says, nullptr);
   for (const Diagnosis& missed : record.unmet()) add(missed.says, nullptr);
-  std::ranges::stable_sort(out, {}, [&record](const RunFailure& each) {
+  algo::stable_sort(out, {}, [&record](const RunFailure& each) {
     if (each.violation == nullptr)
       return std::tuple(false, each.name != record.saved_for, MonotonicTime::max());
     return std::tuple(each.violation->expected, each.name != record.saved_for, each.violation->at);
@@ -40,7 +40,7 @@ std::vector<RunFailure> ordered_failures(const RunRecord& record) {
 std::vector<RunFailure> explained_failures(const RunRecord& record) {
   std::vector<RunFailure> out;
   for (RunFailure& each : ordered_failures(record)) {
-    if (!each.cause.empty() && std::ranges::count(out, each.cause, &RunFailure::cause) == 0)
+    if (!each.cause.empty() && algo::count(out, each.cause, &RunFailure::cause) == 0)
       out.push_back(std::move(each));
   }
   return out;

@@ -1,11 +1,11 @@
 // What reads answered, what they should have, and why they did not.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <map>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/text/value_excerpt.hpp"
+#include "model/tree_map.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/run/sections.hpp"
 
@@ -62,7 +62,7 @@ std::string whom(const Operation& read) {
 
 // Values are unique, so the value names the write.
 const Operation* write_of(const RunRecord& record, const Key& key, const std::string& value) {
-  const auto found = std::ranges::find_if(record.history, [&](const Operation& operation) {
+  const auto found = algo::find_if(record.history, [&](const Operation& operation) {
     return operation.kind == OperationKind::write && operation.key == key &&
            operation.value == value;
   });
@@ -112,7 +112,7 @@ std::string_view name_of(ResultKind result) {
 }
 
 void put_rest(Page& page, const std::vector<const ReadRecord*>& rest) {
-  std::map<std::tuple<std::string, std::string, ResultKind>, std::vector<std::string>> groups;
+  TreeMap<std::tuple<std::string, std::string, ResultKind>, std::vector<std::string>> groups;
   for (const ReadRecord* read : rest) {
     const Operation& op = read->operation;
     const NodeId node = op.served_by.is_none() ? op.via : op.served_by;
@@ -129,14 +129,14 @@ void put_rest(Page& page, const std::vector<const ReadRecord*>& rest) {
 // For reads that were not wrong. `kind` says what they were.
 void put_by_step(Page& page, const std::vector<const ReadRecord*>& right, std::string_view kind,
                  Paint paint) {
-  std::map<std::string, std::vector<const ReadRecord*>> by_step;
+  TreeMap<std::string, std::vector<const ReadRecord*>> by_step;
   for (const ReadRecord* read : right) by_step[read->operation.label].push_back(read);
   for (const auto& [step, reads] : by_step) {
     if (reads.size() <= kRightShown) {
       for (const ReadRecord* read : reads) page.paragraph(read_sentence(*read), 2, 4, paint);
       continue;
     }
-    std::map<ResultKind, std::uint64_t> results;
+    TreeMap<ResultKind, std::uint64_t> results;
     for (const ReadRecord* read : reads) ++results[read->operation.result];
     const std::string counts = join(results, ", ", [](const auto& each) {
       return fmt::format("{} {}", grouped(each.second), name_of(each.first));
@@ -153,9 +153,9 @@ bool is_wrong(const ReadRecord& read) {
 }
 
 std::vector<ReadRecord>::const_iterator first_wrong_read(const RunRecord& record) {
-  const auto real = std::ranges::find_if(
+  const auto real = algo::find_if(
       record.reads, [](const ReadRecord& read) { return is_wrong(read) && !read.is_at_non_owner; });
-  return real != record.reads.end() ? real : std::ranges::find_if(record.reads, is_wrong);
+  return real != record.reads.end() ? real : algo::find_if(record.reads, is_wrong);
 }
 
 std::string read_sentence(const ReadRecord& read) {
@@ -177,7 +177,7 @@ void put_reads(Page& page, const RunRecord& record) {
   for (const ReadRecord& read : record.reads) {
     (is_wrong(read) ? wrong : is_answered(read) ? right : unanswered).push_back(&read);
   }
-  std::ranges::stable_sort(wrong, {}, &ReadRecord::is_at_non_owner);
+  algo::stable_sort(wrong, {}, &ReadRecord::is_at_non_owner);
   if (!wrong.empty()) {
     page.section(
         fmt::format("Wrong reads: {} of {}", grouped(wrong.size()), grouped(record.reads.size())));

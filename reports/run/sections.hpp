@@ -1,10 +1,10 @@
 // The parts that the full text report of a run and its summary are made of.
 #pragma once
 
-#include <map>
 #include <utility>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "reports/run/report.hpp"
 #include "reports/terminal/screen.hpp"
 
@@ -32,7 +32,7 @@ void put_reads(Page& page, const RunRecord& record);
 [[nodiscard]] std::string read_sentence(const ReadRecord& read);
 
 // By (expected, invariant), so unexpected violations come first.
-using ViolationGroups = std::map<std::pair<bool, std::string>, std::vector<const Violation*>>;
+using ViolationGroups = TreeMap<std::pair<bool, std::string>, std::vector<const Violation*>>;
 [[nodiscard]] ViolationGroups by_invariant(const std::vector<Violation>& violations);
 // The first violation of a group, with its invariant.
 [[nodiscard]] std::string cause_sentence(const std::vector<const Violation*>& violations);

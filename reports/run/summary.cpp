@@ -2,16 +2,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <set>
 
-#include "reports/measured/measured.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/metric.hpp"
 #include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/caveats.hpp"
 #include "reports/run/failures.hpp"
-#include "reports/run/run_page.hpp"
+#include "reports/run/measured_table.hpp"
+#include "reports/run/outcomes.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/run/transactions.hpp"
 #include "reports/scope.hpp"
@@ -40,7 +40,7 @@ std::vector<std::string> crash_excerpt(const Violation& violation) {
            frame.find(" __libc_start") != std::string::npos;
   };
   std::vector<std::string> all = violation.evidence.texts();
-  if (!is_report && !frames.empty() && std::ranges::all_of(frames, is_nameless)) {
+  if (!is_report && !frames.empty() && algo::all_of(frames, is_nameless)) {
     // Without symbols, the output says more than the stack.
     all.clear();
     for (const EvidenceItem* const item : violation.evidence.printed()) {
@@ -59,7 +59,7 @@ std::vector<std::string> crash_excerpt(const Violation& violation) {
 const ReadRecord* read_behind(const RunRecord& record, const Violation& violation) {
   const auto id = violation.fields.find("read");
   if (id == violation.fields.end() || violation.invariant == "linearizable") return nullptr;
-  const auto read = std::ranges::find_if(record.reads, [&id](const ReadRecord& each) {
+  const auto read = algo::find_if(record.reads, [&id](const ReadRecord& each) {
     return is_wrong(each) && to_name(each.operation.id) == id->second;
   });
   return read == record.reads.end() ? nullptr : &*read;
@@ -72,7 +72,7 @@ class FailureList {
       : screen_(screen), record_(record), style_(style), failures_(ordered_failures(record)) {}
 
   ShownCauses write(bool with_edges) {
-    const bool has_unexpected = !std::ranges::all_of(record_.violations, &Violation::expected);
+    const bool has_unexpected = !algo::all_of(record_.violations, &Violation::expected);
     if (!has_unexpected) {
       add_misses(/*follows_verdict=*/true);
       add_tolerated_read();
@@ -85,7 +85,7 @@ class FailureList {
     const auto is_at_end = [](const Violation& each) {
       return !each.expected && each.fields.contains("waited_ns");
     };
-    if (std::ranges::any_of(record_.violations, is_at_end))
+    if (algo::any_of(record_.violations, is_at_end))
       screen_.add("Recovery: " + record_.recovery + ".", style_);
     if (has_unexpected) add_misses(/*follows_verdict=*/false);
     return shown_;
@@ -150,8 +150,8 @@ class FailureList {
   const RunRecord& record_;
   Screen::Style style_;
   std::vector<RunFailure> failures_;
-  std::set<std::string> said_;
-  std::set<const ReadRecord*> reads_;
+  TreeSet<std::string> said_;
+  TreeSet<const ReadRecord*> reads_;
   ShownCauses shown_;
   std::size_t listed_ = 0;
   bool has_evidence_ = false;

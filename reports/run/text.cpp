@@ -2,16 +2,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/release.hpp"
-#include "reports/measured/measured.hpp"
+#include "model/tree_map.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/failures.hpp"
+#include "reports/run/measured_table.hpp"
+#include "reports/run/outcomes.hpp"
 #include "reports/run/report.hpp"
-#include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/run/transactions.hpp"
 #include "reports/scope.hpp"
@@ -43,7 +43,7 @@ void put_head(Page& page, const RunRecord& record) {
 }
 
 // What happened often breaks several invariants. `told`: the evidence that stands above already.
-void put_violation(Page& page, const Violation& violation, std::set<std::string>& told) {
+void put_violation(Page& page, const Violation& violation, TreeSet<std::string>& told) {
   std::string where = to_seconds_text(violation.at) + ", event " + grouped(violation.event);
   if (!violation.node.is_none()) where += ", " + to_name(violation.node);
   if (!violation.key.empty()) where += ", " + violation.key;
@@ -61,7 +61,7 @@ void put_violation(Page& page, const Violation& violation, std::set<std::string>
 }
 
 void put_more(Page& page, const std::vector<const Violation*>& more) {
-  std::map<NodeId, std::vector<std::string>> by_node;
+  TreeMap<NodeId, std::vector<std::string>> by_node;
   std::uint64_t unlisted = 0;
   for (const Violation* violation : more) {
     if (const std::uint64_t count = violation_count(*violation); count > 1) {
@@ -121,7 +121,7 @@ std::string repair_summary(const RunRecord& record) {
   if (converged == record.metrics.end()) return out;
   if (!converged->second) return out + " The replicas never converged.";
   // The metric counts only acknowledged writes.
-  if (std::ranges::count(record.violations, "replicas-converge", &Violation::invariant) != 0)
+  if (algo::count(record.violations, "replicas-converge", &Violation::invariant) != 0)
     return out + " The replicas have every acknowledged write, but they still differ.";
   return out + " The replicas converged " + metric_text(converged->first, converged->second) +
          " after the last fault.";
@@ -157,8 +157,8 @@ Key key_of_failure(const RunRecord& record, const RunFailure& failure) {
   const Violation& violation = *failure.violation;
   if (violation.fields.contains("example_key")) return violation.fields.at("example_key");
   // Some invariants group their violations by something else, such as the kind of operation.
-  const bool is_key = record.history.empty() ||
-                      std::ranges::count(record.history, violation.key, &Operation::key) != 0;
+  const bool is_key =
+      record.history.empty() || algo::count(record.history, violation.key, &Operation::key) != 0;
   return is_key ? violation.key : Key();
 }
 
@@ -187,7 +187,7 @@ void put_violations(Page& page, const RunRecord& record) {
       read == record.reads.end()
           ? ""
           : cause_of_read(ordered_failures(record), read->operation.id, read->why);
-  std::set<std::string> told;
+  TreeSet<std::string> told;
   const std::uint64_t all = violation_count(record);
   page.section(counted(all, "violation") + (expected == all ? ", expected by the scenario"
                                             : expected == 0
@@ -212,7 +212,7 @@ void put_cost(Page& page, const RunRecord& record) {
   page.section("Cost");
   put_traffic(page, record);
   if (record.system.empty()) page.paragraph(repair_summary(record), 2);
-  std::map<std::string, std::vector<std::string>> unmeasured;
+  TreeMap<std::string, std::vector<std::string>> unmeasured;
   for (const auto& [name, why] : record.cost_details.unmeasured) unmeasured[why].push_back(name);
   for (const auto& [why, names] : unmeasured)
     page.paragraph("Not measured: " + join_words(names) + ", because " + why + ".", 2, 2,
@@ -249,7 +249,7 @@ void put_faults(Page& page, const RunRecord& record) {
   const std::vector<FaultTotal> totals = fault_totals(record);
   // Of what is done in a moment there is no more to say than what it touched.
   const bool lasting =
-      std::ranges::any_of(totals, [](const FaultTotal& total) { return total.of != total.unit; });
+      algo::any_of(totals, [](const FaultTotal& total) { return total.of != total.unit; });
   Table table{{{"fault"}, {"steps", Align::right}, {"affected"}}};
   if (lasting) table.columns.push_back({"effect"});
   bool idle = false;
@@ -378,7 +378,7 @@ std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions&
                      ? "Print every operation that was answered, with its result."
                      : "Print every event" + subject + ".",
                  "trace"});
-  const bool has_diagram = std::ranges::any_of(record.violations, [](const Violation& each) {
+  const bool has_diagram = algo::any_of(record.violations, [](const Violation& each) {
     return each.diagram.kind != Diagram::Kind::none;
   });
   out.insert(has_diagram ? out.end() - 1 : out.end(),
@@ -393,7 +393,7 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
   page.paragraph(verdict.text, 0, 2, verdict.paint);
   std::vector<std::string> missed = sentences_of(record.unmet());
   if (record.cause_details.contains(record.reason.says) &&
-      std::ranges::count(missed, record.reason.says) == 0)
+      algo::count(missed, record.reason.says) == 0)
     page.paragraph("Why: " + record.cause_of(record.reason.says) + ".", 0, 2);
   put_head(page, record);
   if (record.measured != nullptr) {

@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <numeric>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/terminal/spark.hpp"
@@ -28,7 +28,7 @@ std::vector<Transition> timeline_rows(const RunRecord& record) {
     incident.label = "(" + incident.label + ")";
     rows.push_back(std::move(incident));
   }
-  std::ranges::stable_sort(rows, {}, &Transition::at);
+  algo::stable_sort(rows, {}, &Transition::at);
   // A row shows the nodes when its step was complete. If other rows come before that, it follows
   // them. The recovery phase shows the nodes at the end of the run.
   for (auto row = rows.begin(); row != rows.end(); ++row) {
@@ -37,7 +37,7 @@ std::vector<Transition> timeline_rows(const RunRecord& record) {
     row->what = "since " + to_seconds_text(row->at) + ": " + row->what;
     row->at = row->completed;
   }
-  std::ranges::stable_sort(rows, {}, &Transition::at);
+  algo::stable_sort(rows, {}, &Transition::at);
   return rows;
 }
 
@@ -72,15 +72,15 @@ Cell node_cell(const NodeSnapshot& node, bool shows_keys) {
   return {node_text(node, shows_keys), paint};
 }
 
-std::set<std::string> steps_with_stale_reads(const RunRecord& record) {
-  std::set<std::string> out;
+TreeSet<std::string> steps_with_stale_reads(const RunRecord& record) {
+  TreeSet<std::string> out;
   for (const ReadRecord& read : record.reads) {
     if (read.stale) out.insert(read.operation.label);
   }
   return out;
 }
 
-std::vector<Cell> step_cells(const Transition& step, const std::set<std::string>& wrong_steps) {
+std::vector<Cell> step_cells(const Transition& step, const TreeSet<std::string>& wrong_steps) {
   const bool wrong = wrong_steps.contains(step.label);
   std::string what = step.what;
   if (step.lost_writes != 0) what += "; lost so far: " + counted(step.lost_writes, "key");
@@ -93,10 +93,10 @@ std::vector<Cell> step_cells(const Transition& step, const std::set<std::string>
 
 // A brief table does not count the keys of a node that is down.
 Table small_table(const RunRecord& record, const std::vector<Transition>& steps, bool is_brief) {
-  const std::set<std::string> wrong_steps = steps_with_stale_reads(record);
+  const TreeSet<std::string> wrong_steps = steps_with_stale_reads(record);
   Table table{{{"step"}, {"time", Align::right}, {"event"}}};
   // A node may come later: columns are of every node that any row knows.
-  std::map<NodeId, std::size_t> column;
+  TreeMap<NodeId, std::size_t> column;
   for (const Transition& step : steps) {
     for (const NodeSnapshot& node : step.nodes) column.emplace(node.node, 0);
   }
@@ -118,7 +118,7 @@ Table small_table(const RunRecord& record, const std::vector<Transition>& steps,
 
 // Nodes that are in one and the same condition are named together.
 std::string outstanding(const Transition& step, bool shows_keys) {
-  std::map<std::string, std::vector<std::string>> groups;
+  TreeMap<std::string, std::vector<std::string>> groups;
   for (NodeSnapshot node : step.nodes) {
     if (node.state == NodeState::alive && !is_behind(node)) continue;
     node.primary = false;
@@ -130,7 +130,7 @@ std::string outstanding(const Transition& step, bool shows_keys) {
 }
 
 Table large_table(const RunRecord& record) {
-  const std::set<std::string> wrong_steps = steps_with_stale_reads(record);
+  const TreeSet<std::string> wrong_steps = steps_with_stale_reads(record);
   Table table{{{"step"},
                {"time", Align::right},
                {"event"},
@@ -229,9 +229,8 @@ void put_staleness(Page& page, const RunRecord& record) {
 }
 
 bool is_large(const RunRecord& record) {
-  return std::ranges::any_of(record.transitions, [](const Transition& step) {
-    return step.nodes.size() > kNodeColumnsMax;
-  });
+  return algo::any_of(record.transitions,
+                      [](const Transition& step) { return step.nodes.size() > kNodeColumnsMax; });
 }
 
 Table timeline_table(const RunRecord& record) {
@@ -251,12 +250,12 @@ std::ptrdiff_t focus_of(const RunRecord& record, const ShownCauses& causes) {
   }
   if (!causes.empty()) at = causes.front()->symptom.at;
   const auto is_earlier = [at](const Transition& step) { return step.at <= at; };
-  return std::max<std::ptrdiff_t>(std::ranges::count_if(timeline_rows(record), is_earlier) - 1, 0);
+  return std::max<std::ptrdiff_t>(algo::count_if(timeline_rows(record), is_earlier) - 1, 0);
 }
 
 bool names_node(const CauseLink& link, NodeId node) {
   const Address address(node.value);
-  return std::ranges::count(link.hosts, address) + std::ranges::count(link.peers, address) != 0;
+  return algo::count(link.hosts, address) + algo::count(link.peers, address) != 0;
 }
 
 // Whether the link refers to this incident, or to the start or the end of this fault.
@@ -267,21 +266,21 @@ bool cites_row(const RunRecord& record, const CauseLink& link, const Transition&
            (link.until && std::chrono::abs(*link.until - row.at) < margin);
   };
   // The failovers of one second share a row.
-  if (!row.subjects.empty()) return is_within(1s) && std::ranges::any_of(row.subjects, is_named);
-  return is_within(1ms) && std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+  if (!row.subjects.empty()) return is_within(1s) && algo::any_of(row.subjects, is_named);
+  return is_within(1ms) && algo::any_of(record.faults, [&](const FaultRecord& fault) {
            const bool is_its_row = row.label == fault.label ||
                                    (row.at == fault.until && row.label.starts_with(fault.label));
-           return is_its_row && (fault.nodes.empty() || std::ranges::any_of(fault.nodes, is_named));
+           return is_its_row && (fault.nodes.empty() || algo::any_of(fault.nodes, is_named));
          });
 }
 
 // The summary also explains a wrong read to which no check objects. Its cause is only a sentence.
-std::set<std::string> steps_of_tolerated_read(const RunRecord& record,
-                                              const std::vector<Transition>& rows) {
+TreeSet<std::string> steps_of_tolerated_read(const RunRecord& record,
+                                             const std::vector<Transition>& rows) {
   const auto read = first_wrong_read(record);
-  if (read == record.reads.end() || !std::ranges::all_of(record.violations, &Violation::expected))
+  if (read == record.reads.end() || !algo::all_of(record.violations, &Violation::expected))
     return {};
-  std::set<std::string> out;
+  TreeSet<std::string> out;
   const std::string why = read->why + '.';
   for (const Transition& row : rows) {
     for (const char next : std::string_view(" ,.;:)")) {
@@ -292,9 +291,9 @@ std::set<std::string> steps_of_tolerated_read(const RunRecord& record,
 }
 
 // Returns the indexes of the halts, of the symptom, and of the events that the causes name.
-std::set<std::size_t> essential_rows(const RunRecord& record, const std::vector<Transition>& rows,
-                                     const ShownCauses& causes) {
-  std::set<std::string> labels;
+TreeSet<std::size_t> essential_rows(const RunRecord& record, const std::vector<Transition>& rows,
+                                    const ShownCauses& causes) {
+  TreeSet<std::string> labels;
   bool has_read = false;
   for (const FailureCause* cause : causes) {
     for (std::string& label : named_steps(*cause)) labels.insert(std::move(label));
@@ -307,20 +306,20 @@ std::set<std::size_t> essential_rows(const RunRecord& record, const std::vector<
   for (const FailureCause* cause : causes) {
     for (const CauseLink& link : cause->links) since = std::min(since, link.at.value_or(since));
   }
-  const auto read = std::ranges::find_if(record.reads, [since](const ReadRecord& each) {
+  const auto read = algo::find_if(record.reads, [since](const ReadRecord& each) {
     return is_wrong(each) && !each.is_at_non_owner && each.operation.invoked >= since;
   });
   if (!has_read && read != record.reads.end()) labels.insert(read->operation.label);
   labels.merge(steps_of_tolerated_read(record, rows));
-  std::set<std::size_t> out;
-  std::set<std::string> halts;  // A node that is restarted may halt in the same way many times.
+  TreeSet<std::size_t> out;
+  TreeSet<std::string> halts;  // A node that is restarted may halt in the same way many times.
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const Transition& row = rows[i];
     const auto cites = [&](const CauseLink& link) { return cites_row(record, link, row); };
     if (labels.erase(row.label) != 0 || (row.label == "(halt)" && halts.insert(row.what).second))
       out.insert(i);
     for (const FailureCause* cause : causes) {
-      if (std::ranges::any_of(cause->links, cites)) out.insert(i);
+      if (algo::any_of(cause->links, cites)) out.insert(i);
     }
   }
   return out;
@@ -330,24 +329,24 @@ std::set<std::size_t> essential_rows(const RunRecord& record, const std::vector<
 // and the others. Within each group, those near the failure come first.
 std::vector<std::size_t> steps_by_relevance(const RunRecord& record,
                                             const std::vector<Transition>& steps,
-                                            const std::set<std::size_t>& essential,
+                                            const TreeSet<std::size_t>& essential,
                                             std::size_t focus) {
   std::vector<std::size_t> order(steps.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   // Causes precede a failure, so about three quarters of the steps shown do.
-  std::ranges::stable_sort(
-      order, {}, [focus](std::size_t i) { return i <= focus ? focus - i : 3 * (i - focus); });
-  std::set<std::string> faults;
+  algo::stable_sort(order, {},
+                    [focus](std::size_t i) { return i <= focus ? focus - i : 3 * (i - focus); });
+  TreeSet<std::string> faults;
   if (!essential.empty() || !record.violations.empty()) {
     for (const FaultRecord& fault : record.faults) faults.insert(fault.label);
   }
-  std::ranges::stable_sort(order, {}, [&](std::size_t i) {
+  algo::stable_sort(order, {}, [&](std::size_t i) {
     if (i == focus || essential.contains(i)) return 0;
     return i < focus && faults.contains(steps[i].label) ? 1 : 2;
   });
   // This many rows are enough to show that an incident repeats, and how often.
   constexpr int kRepeatsMax = 3;
-  std::map<std::pair<std::string, NodeId>, int> repeats;
+  TreeMap<std::pair<std::string, NodeId>, int> repeats;
   std::vector<std::size_t> out;
   for (const std::size_t i : order) {
     const Transition& row = steps[i];
@@ -358,12 +357,12 @@ std::vector<std::size_t> steps_by_relevance(const RunRecord& record,
 }
 
 // Returns the nodes that the causes name. If there are too many, those that are named first stay.
-std::set<NodeId> named_nodes(const RunRecord& record, const ShownCauses& causes) {
-  std::set<Address> known;
+TreeSet<NodeId> named_nodes(const RunRecord& record, const ShownCauses& causes) {
+  TreeSet<Address> known;
   for (const Transition& row : record.transitions) {
     for (const NodeSnapshot& node : row.nodes) known.emplace(node.node.value);
   }
-  std::set<NodeId> out;
+  TreeSet<NodeId> out;
   const auto add = [&](const std::vector<Address>& hosts) {
     for (const Address host : hosts) {
       if (known.contains(host) && out.size() < kNamedNodesMax) out.emplace(host.value);
@@ -378,8 +377,8 @@ std::set<NodeId> named_nodes(const RunRecord& record, const ShownCauses& causes)
   return out;
 }
 
-std::set<NodeId> nodes_with_data(const std::vector<Transition>& rows) {
-  std::set<NodeId> out;
+TreeSet<NodeId> nodes_with_data(const std::vector<Transition>& rows) {
+  TreeSet<NodeId> out;
   for (const Transition& row : rows) {
     for (const NodeSnapshot& node : row.nodes) {
       if (node.keys != 0 || is_behind(node)) out.insert(node.node);
@@ -397,7 +396,7 @@ void drop_totals(std::vector<Cell>& cells) {
 }
 
 // Cuts the events so that each of those rows takes one line, if that leaves enough of them.
-void shorten_events(Table& table, const std::set<std::size_t>& rows, std::size_t width) {
+void shorten_events(Table& table, const TreeSet<std::size_t>& rows, std::size_t width) {
   constexpr std::size_t kEvent = kStepColumns - 1;
   constexpr std::size_t kEventWidthMin = 20;
   std::size_t taken = 0;
@@ -444,11 +443,11 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
   }
   std::vector<Transition> steps = timeline_rows(record);
   std::size_t node_columns = all.columns.size() - kStepColumns;
-  const auto keep_nodes = [&](const std::set<NodeId>& kept, bool is_brief) {
+  const auto keep_nodes = [&](const TreeSet<NodeId>& kept, bool is_brief) {
     node_columns = std::max<std::size_t>(is_large(record) ? 0 : node_columns,
                                          record.transitions.back().nodes.size());
     for (Transition& row : steps) {
-      std::erase_if(row.nodes, [&kept](const auto& each) { return !kept.contains(each.node); });
+      algo::erase_if(row.nodes, [&kept](const auto& each) { return !kept.contains(each.node); });
       // If there is no room for both, the keys that a node lacks say more than its repair.
       for (NodeSnapshot& node : row.nodes) {
         if (is_brief && node.state == NodeState::syncing && is_behind(node))
@@ -457,11 +456,11 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     }
     all = small_table(record, steps, is_brief);
   };
-  const std::set<NodeId> named = named_nodes(record, causes);
+  const TreeSet<NodeId> named = named_nodes(record, causes);
   const bool has_own_columns = !is_large(record) || !named.empty();
   if (is_large(record) && has_own_columns) keep_nodes(named, /*is_brief=*/false);
   bool is_terse = false;
-  const auto render = [&](const std::set<std::size_t>& indexes) {
+  const auto render = [&](const TreeSet<std::size_t>& indexes) {
     Table table{all.columns};
     std::vector<Transition> shown;
     for (const std::size_t i : indexes) {
@@ -479,7 +478,7 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
                      2, 2, Paint::dim);
     return page.take();
   };
-  std::set<std::size_t> chosen = essential_rows(record, steps, causes);
+  TreeSet<std::size_t> chosen = essential_rows(record, steps, causes);
   std::vector<std::size_t> order =
       steps_by_relevance(record, steps, chosen, static_cast<std::size_t>(focus_of(record, causes)));
   order.resize(std::min(order.size(), rows));

@@ -1,7 +1,6 @@
 #include "reports/run/transactions.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/records/citations.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
@@ -49,7 +48,7 @@ std::vector<const Operation*> RunTransactions::with_ids(const std::vector<Reques
   std::vector<const Operation*> out;
   for (const RequestId id : ids) {
     const auto found = by_id_.find(id);
-    if (found != by_id_.end() && std::ranges::count(out, found->second) == 0) {
+    if (found != by_id_.end() && algo::count(out, found->second) == 0) {
       out.push_back(found->second);
     }
   }
@@ -73,7 +72,7 @@ bool RunTransactions::is_of_model(const Violation& violation) const {
   const auto is_plain_on_key = [&violation](const Operation& each) {
     return each.kind != OperationKind::transaction && each.key == violation.key;
   };
-  return !named_by(violation).empty() || std::ranges::none_of(record_.history, is_plain_on_key);
+  return !named_by(violation).empty() || algo::none_of(record_.history, is_plain_on_key);
 }
 
 }  // namespace rejoin::reports

@@ -2,13 +2,12 @@
 // of the model and their value is JSON, so reports must show neither.
 #pragma once
 
-#include <map>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::reports {
 
@@ -36,8 +35,8 @@ class RunTransactions {
   [[nodiscard]] std::vector<const Operation*> with_ids(const std::vector<RequestId>& ids) const;
 
   const RunRecord& record_;
-  std::map<RequestId, const Operation*> by_id_;
-  std::set<std::string> invariants_;  // of the models
+  TreeMap<RequestId, const Operation*> by_id_;
+  TreeSet<std::string> invariants_;  // of the models
 };
 
 }  // namespace rejoin::reports

@@ -1,15 +1,14 @@
 // The text report of several seeds of one scenario.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <map>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/records/metrics.hpp"
-#include "reports/measured/measured.hpp"
+#include "model/tree_map.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/failures.hpp"
+#include "reports/run/measured_table.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/scope.hpp"
@@ -21,7 +20,7 @@ namespace {
 using Seeds = std::vector<std::string>;
 
 void put_verdicts(Page& page, const std::vector<const RunRecord*>& trials) {
-  std::map<Verdict, Seeds> seeds;
+  TreeMap<Verdict, Seeds> seeds;
   for (const RunRecord* trial : trials)
     seeds[trial->verdict].push_back(std::to_string(trial->seed));
   Table table{{{"verdict"}, {"trials", Align::right}, {"seeds"}}};
@@ -39,7 +38,7 @@ void put_violations(Page& page, const std::vector<const RunRecord*>& trials) {
     std::uint64_t count = 0;
     Seeds seeds;
   };
-  std::map<std::pair<bool, std::string>, Found> found;
+  TreeMap<std::pair<bool, std::string>, Found> found;
   for (const RunRecord* trial : trials) {
     for (const Violation& violation : trial->violations) {
       Found& entry = found[{violation.expected, violation.invariant}];
@@ -68,7 +67,7 @@ void put_violations(Page& page, const std::vector<const RunRecord*>& trials) {
 // Lines that trials have in common are shown once, with their seeds.
 void put_lines(Page& page, std::string_view title, const std::vector<const RunRecord*>& trials,
                std::vector<Diagnosis> (RunRecord::*diagnoses)() const, Paint paint) {
-  std::map<std::string, Seeds> seeds;
+  TreeMap<std::string, Seeds> seeds;
   for (const RunRecord* trial : trials) {
     for (const Diagnosis& each : (trial->*diagnoses)())
       seeds[each.says].push_back(std::to_string(trial->seed));
@@ -89,7 +88,7 @@ std::string rounded(const std::string& name, double mean) {
 }
 
 void put_metrics(Page& page, const std::vector<RunRecord>& trials) {
-  const std::map<std::string, Spread> all = spreads(trials);
+  const TreeMap<std::string, Spread> all = spreads(trials);
   if (all.empty()) return;
   Table table{{{"metric"},
                {"trials", Align::right},
@@ -121,7 +120,7 @@ Cell verdict_line(const std::vector<RunRecord>& trials, std::string_view remark)
   CHECK_THAT(!trials.empty());
   if (trials.size() == 1) return verdict_line(trials.front(), remark);
   const std::vector<const RunRecord*> ordered = in_seed_order(trials);
-  const std::int64_t passed = std::ranges::count(trials, Verdict::pass, &RunRecord::verdict);
+  const std::int64_t passed = algo::count(trials, Verdict::pass, &RunRecord::verdict);
   Cell out = verdict_cell(worst_verdict(trials));
   if (const auto misses = measured_misses(trials);
       !misses.empty() && passed == std::ssize(trials)) {

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 #include <numeric>
-#include <set>
 #include <utility>
 
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "model/utf8.hpp"
 
 namespace rejoin::reports {
@@ -89,7 +89,7 @@ std::size_t key_columns(const Table& table, std::size_t most) {
   std::vector<std::string> keys(table.rows.size());
   for (std::size_t c = 0; c < most; ++c) {
     for (std::size_t r = 0; r < keys.size(); ++r) keys[r] += table.rows[r][c].text + '\n';
-    if (std::set(keys.begin(), keys.end()).size() == keys.size()) return c + 1;
+    if (TreeSet(keys.begin(), keys.end()).size() == keys.size()) return c + 1;
   }
   return 1;
 }

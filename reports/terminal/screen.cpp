@@ -1,7 +1,7 @@
 #include "reports/terminal/screen.hpp"
 
 #include <algorithm>
-#include <range/v3/view/take.hpp>
+#include <span>
 #include <utility>
 
 #include "model/text/strings.hpp"
@@ -90,7 +90,8 @@ void put_next(Page& page, const std::vector<NextCommand>& commands) {
 }
 
 void put_next_lines(Page& page, const std::vector<NextCommand>& commands, std::string_view hint) {
-  for (const NextCommand& next : commands | ranges::views::take(2)) {
+  const std::size_t shown = std::min<std::size_t>(commands.size(), 2);
+  for (const NextCommand& next : std::span(commands).first(shown)) {
     page.verbatim((next.label.empty() ? "Next: " : "Next (" + next.label + "): ") + next.command,
                   0);
   }

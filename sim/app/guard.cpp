@@ -25,7 +25,7 @@
 #include <string_view>
 
 #include "model/time.hpp"
-#include "sim/wire/library_clock.hpp"
+#include "sim/os/library_clock.hpp"
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define REJOIN_UNGUARDED 1

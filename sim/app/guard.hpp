@@ -8,7 +8,7 @@
 //
 // So does libc's `syscall` with the numbers of such calls.
 //
-// The simulator's own TLS client gets the simulated date instead (sim/wire/library_clock.hpp).
+// The simulator's own TLS client gets the simulated date instead (sim/os/library_clock.hpp).
 //
 // Not caught:
 // - Instructions: rdtsc, rdrand, and a system call or a function of the vDSO made without libc.

@@ -13,13 +13,15 @@
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/input_error.hpp"
 #include "model/mutant.hpp"
 #include "sim/app/cli/command_line.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
-#include "sim/app/commands/hunt.hpp"
 #include "sim/app/memory.hpp"
+#include "sim/app/parts.hpp"
+#include "sim/app/planter.hpp"
 
 namespace {
 
@@ -84,7 +86,7 @@ bool plant_bug(std::vector<std::string>& words) {
         rejoin::app::error_text("there is no bug `" + words[1] + "`; known here:" + known));
     return false;
   }
-  rejoin::app::set_planted();
+  rejoin::app::planter.is_planted = true;
   rejoin::app::set_program_words("rejoin-hunt --bug " + words[1]);
   words.erase(words.begin(), words.begin() + 2);
   return true;
@@ -93,12 +95,13 @@ bool plant_bug(std::vector<std::string>& words) {
 
 ExitStatus act(std::vector<std::string> words) {
 #ifdef REJOIN_HUNT
-  rejoin::app::set_planter(rejoin::plant_mutant);
+  rejoin::app::planter.plant = rejoin::plant_mutant;
   if (!plant_bug(words)) return ExitStatus::bad_input;
 #endif
+  rejoin::app::prepare_handover(words);
   // Known even if the rest of the command line is wrong.
   bisecting =
-      !words.empty() && words.front() == "run" && std::ranges::count(words, "--bisect") != 0;
+      !words.empty() && words.front() == "run" && rejoin::algo::count(words, "--bisect") != 0;
   replaying = !words.empty() && words.front() == "replay-steps";
   const auto action = rejoin::app::parse_command_line(words);
   if (!action) return rejoin::app::fail_with(action.error());

@@ -12,7 +12,7 @@
 #include "model/system.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/workers.hpp"
 #include "sim/system/system.hpp"
 
 namespace rejoin::app {

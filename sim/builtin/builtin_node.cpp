@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <type_traits>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "protocols/client/client.hpp"
 #include "protocols/coordinator/messages.hpp"
@@ -98,7 +99,7 @@ class BuiltinNode final : public System {
     if (!out.preload.empty())
       out.preloaded_on = std::make_shared<PartitionMap>(first_map(schedule_));
     out.forgets_reads = true;
-    out.disks_may_lie = std::ranges::any_of(schedule_.timeline, [](const Step& step) {
+    out.disks_may_lie = algo::any_of(schedule_.timeline, [](const Step& step) {
       const auto* const inject = std::get_if<action::Inject>(&step.action);
       return inject != nullptr && !traits_of(*inject).is_outage;
     });
@@ -117,7 +118,7 @@ class BuiltinNode final : public System {
     constexpr std::uint64_t kPairBytes = 32;
     const std::uint64_t nodes = schedule_.cluster.nodes;
     const bool removes = options_.membership.remove_after != kNoLimit;
-    const bool may_change = std::ranges::any_of(schedule_.timeline, [removes](const Step& step) {
+    const bool may_change = algo::any_of(schedule_.timeline, [removes](const Step& step) {
       const auto* const inject = std::get_if<action::Inject>(&step.action);
       const FaultTraits fault = traits_of(step);
       return inject != nullptr &&
@@ -262,7 +263,7 @@ class BuiltinNode final : public System {
     };
     if (any_fault(schedule_, &FaultTraits::orders_repair) &&
         (options_.replication.name != ReplicationOptions().name ||
-         std::ranges::none_of(mechanisms, compares))) {
+         algo::none_of(mechanisms, compares))) {
       complain("a `repair` step needs a mechanism that compares replicas",
                "`replicate: quorum`, with a mechanism such as merkle in `sync`");
     }
@@ -311,8 +312,7 @@ class BuiltinNode final : public System {
     if ((operate != nullptr && changes_key(operate->kind) &&
          operate->level == Consistency::first) ||
         (workload != nullptr && workload->write_level == Consistency::first &&
-         std::ranges::any_of(workload->mix,
-                             [](const auto& each) { return changes_key(each.first); }))) {
+         algo::any_of(workload->mix, [](const auto& each) { return changes_key(each.first); }))) {
       return {no_first_writes(step.where)};
     }
     if (awaits_replicas(step))
@@ -320,7 +320,7 @@ class BuiltinNode final : public System {
           {step.where, "`wait: converged` is for external systems", "use `when: { quiet: 5s }`"}};
     const ReplicationSpec* const replication = Replications::find(options_.replication.name);
     if (workload == nullptr || workload->model.empty()) return {};
-    if (replication != nullptr && std::ranges::count(replication->models, workload->model) != 0) {
+    if (replication != nullptr && algo::count(replication->models, workload->model) != 0) {
       return {};
     }
     return {{.where = step.where,

@@ -1,10 +1,11 @@
 #include "sim/builtin/layout.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "sim/system/cluster.hpp"
 
@@ -12,7 +13,7 @@ namespace rejoin::sim {
 
 FailureDomains failure_domains(const Schedule& schedule, TopologyOptions::Kind level) {
   using Site = TopologyOptions::Site;
-  std::map<std::string, const Site*> by_name;
+  TreeMap<std::string, const Site*> by_name;
   for (const Site& site : schedule.topology.sites) by_name[site.name] = &site;
   FailureDomains out;
   for (const Site& site : schedule.topology.sites) {
@@ -38,28 +39,27 @@ std::vector<NodeId> preferred_nodes(const Schedule& schedule) {
   const auto is_named = [&name](const std::string& each) { return same_name(each, name); };
   for (NodeId node(1); node.value <= schedule.cluster.nodes; node = node.next()) {
     if (is_named(to_name(node)) ||
-        std::ranges::any_of(sites_around(schedule, Address(node.value)), is_named))
+        algo::any_of(sites_around(schedule, Address(node.value)), is_named))
       out.push_back(node);
   }
   return out;
 }
 
-bool keeps_majorities(const Schedule& schedule, const std::set<NodeId>& lost) {
+bool keeps_majorities(const Schedule& schedule, const TreeSet<NodeId>& lost) {
   const PartitioningOptions& options = schedule.node.partitioning;
   const PlacementSpec* const placement = Placements::find(options.placement);
   if (!capabilities_of(schedule).reports_partitions || placement == nullptr) return false;
   // After an eviction, other placements may put several replicas into one zone.
   if (!placement->uses_zones && schedule.node.membership.remove_after != kNoLimit) return false;
   const auto keeps_majority = [&lost](const std::vector<NodeId>& nodes) {
-    const auto down =
-        std::ranges::count_if(nodes, [&lost](NodeId node) { return lost.contains(node); });
+    const auto down = algo::count_if(nodes, [&lost](NodeId node) { return lost.contains(node); });
     return 2 * down < std::ssize(nodes);
   };
   std::vector<NodeId> members;
   for (std::uint32_t n = 1; n <= founder_count(schedule); ++n) members.emplace_back(n);
   const auto map = make_map(Epoch(1), options, members, nullptr, layout_of(schedule));
   members.resize(std::min<std::size_t>(members.size(), schedule.node.raft.voters_max));
-  return map && keeps_majority(members) && std::ranges::all_of(map->owners, keeps_majority);
+  return map && keeps_majority(members) && algo::all_of(map->owners, keeps_majority);
 }
 
 Layout layout_of(const Schedule& schedule) {

@@ -3,18 +3,17 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
-#include <set>
 
 #include "model/partition_map.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/partitioning/layout.hpp"
 
 namespace rejoin::sim {
 
 // The sites that fail as a whole at one level of the topology.
 struct FailureDomains {
-  std::map<std::uint32_t, const TopologyOptions::Site*> of_node;  // lacks nodes without a site
+  TreeMap<std::uint32_t, const TopologyOptions::Site*> of_node;  // lacks nodes without a site
 };
 
 // The domain of a node is the outermost site around it that is no larger than `level`, or else the
@@ -30,6 +29,6 @@ struct FailureDomains {
 // The nodes that `cluster.prefer-primary` names.
 [[nodiscard]] std::vector<NodeId> preferred_nodes(const Schedule& schedule);
 // Whether the voters and the owners of every partition have a majority without these nodes.
-[[nodiscard]] bool keeps_majorities(const Schedule& schedule, const std::set<NodeId>& lost);
+[[nodiscard]] bool keeps_majorities(const Schedule& schedule, const TreeSet<NodeId>& lost);
 
 }  // namespace rejoin::sim

@@ -1,7 +1,6 @@
 #include "sim/builtin/leadership.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/replication/replication.hpp"
 
@@ -25,18 +24,18 @@ bool can_lead(const Schedule& schedule, const World& world, PartitionId partitio
   const auto is_dead = [&](NodeId id) { return world.node(id).member && !is_up(id); };
   if (detector.make == nullptr && detector.run == nullptr &&
       !replication_of(schedule.node).has_groups && !is_led &&
-      std::ranges::any_of(world.map().owners_of(partition), is_dead))
+      algo::any_of(world.map().owners_of(partition), is_dead))
     return false;
   const Voters* const voters = world.logs().voters_of(partition);
-  Candidates nodes{.is_led = is_led,
-                   .has_voters = voters == nullptr || voters->has_majority(is_up),
-                   .is_last_running = is_up(world.primary_of(partition)),
-                   .running = static_cast<std::uint32_t>(
-                       std::ranges::count_if(world.live_owners(partition), is_up))};
+  Candidates nodes{
+      .is_led = is_led,
+      .has_voters = voters == nullptr || voters->has_majority(is_up),
+      .is_last_running = is_up(world.primary_of(partition)),
+      .running = static_cast<std::uint32_t>(algo::count_if(world.live_owners(partition), is_up))};
   if (const fact::InSyncChanged* const sets = world.leadership_of(partition)) {
     const std::vector<NodeId>& safe = sets->in_sync.empty() ? sets->eligible : sets->in_sync;
     nodes.safe = static_cast<std::uint32_t>(safe.size());
-    nodes.safe_running = static_cast<std::uint32_t>(std::ranges::count_if(safe, is_up));
+    nodes.safe_running = static_cast<std::uint32_t>(algo::count_if(safe, is_up));
   }
   return rule(schedule.node, replication_params(schedule.node), nodes);
 }

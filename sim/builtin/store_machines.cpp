@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "model/algo.hpp"
 #include "model/sized_value.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/sync/mechanism.hpp"
@@ -14,7 +15,7 @@ namespace rejoin::sim {
 namespace {
 
 bool has_blocking_read_repair(const SyncOptions& sync) {
-  return std::ranges::any_of(sync.mechanisms, [](const auto& each) {
+  return algo::any_of(sync.mechanisms, [](const auto& each) {
     const Params& params = each.params;
     return each.name == "read-repair" &&
            (!params.has("mode") || params.get<std::string>("mode") == "blocking");
@@ -88,7 +89,7 @@ bool StoreMachines::is_in_core(NodeId node) const {
 
 std::size_t StoreMachines::healthy_owners(PartitionId partition) const {
   if (partition.value >= world_.map().partition_count()) return 0;
-  return static_cast<std::size_t>(std::ranges::count_if(
+  return static_cast<std::size_t>(algo::count_if(
       world_.map().owners_of(partition), std::bind_front(&StoreMachines::is_in_core, this)));
 }
 
@@ -151,7 +152,7 @@ TimeBound StoreMachines::time_with_leader(PartitionId partition) const {
   TimeBound bound = is_mapped ? time_to_lead(partition) : time_to_elect();
   if (healthy_owners(partition) < needs_.owners) add_excuse(bound, &excuse::kTooFewOwners);
   const auto has_stopped = [&](NodeId node) { return stopped_.contains(node, partition); };
-  if (needs_.may_need_operator && std::ranges::any_of(core().nodes, has_stopped))
+  if (needs_.may_need_operator && algo::any_of(core().nodes, has_stopped))
     add_excuse(bound, &excuse::kFollowerStopped);
   return bound;
 }
@@ -180,7 +181,7 @@ const Excuse* StoreMachines::why_no_quorum(const Operation& operation) const {
     return is_in_core(node) && closed != fenced_.end() && closed->second.contains(partition);
   };
   const auto fenced =
-      static_cast<std::size_t>(std::ranges::count_if(world_.map().owners_of(partition), is_fenced));
+      static_cast<std::size_t>(algo::count_if(world_.map().owners_of(partition), is_fenced));
   const bool is_move_fenced = move != nullptr && (is_fenced(move->from) || is_fenced(move->to));
   return healthy - fenced < needed(*read) || is_move_fenced ? &excuse::kReadFenced : nullptr;
 }
@@ -236,7 +237,7 @@ const Params* StoreMachines::hint_params() const {
   constexpr const char* kLimits[] = {"cap", "compact_after", "retry", "throttle"};
   for (const SyncOptions::Mechanism& each : schedule_.node.sync.mechanisms) {
     if (Mechanisms::find(each.name)->keeps_hints &&
-        std::ranges::all_of(kLimits, [&each](const char* name) { return each.params.has(name); }))
+        algo::all_of(kLimits, [&each](const char* name) { return each.params.has(name); }))
       return &each.params;
   }
   return nullptr;

@@ -1,9 +1,7 @@
 // The time bounds that follow from the settings of the built-in store, and the excuses for them.
 #pragma once
 
-#include <map>
-#include <set>
-
+#include "model/tree_map.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/invariants/world/stopped_followers.hpp"
 #include "sim/system/health/machine_view.hpp"
@@ -37,7 +35,7 @@ class StoreMachines final : public MachineView {
   ServiceNeeds needs_;
   std::uint64_t written_bytes_ = 0;
   MonotonicTime copied_{};  // when a repair last brought a record
-  std::map<NodeId, std::set<PartitionId>> fenced_;
+  TreeMap<NodeId, TreeSet<PartitionId>> fenced_;
   StoppedFollowers stopped_;
 };
 

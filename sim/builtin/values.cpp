@@ -1,10 +1,11 @@
 #include "sim/builtin/values.hpp"
 
-#include <map>
 #include <tuple>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/message.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/assembly/cluster_fence.hpp"
 #include "protocols/coordinator/messages.hpp"
 #include "protocols/node/dispatch.hpp"
@@ -29,7 +30,7 @@ void add_writes(const Record& record, MessageValues& out) {
 void add_writes(const ReplicaWrite& write, MessageValues& out) {
   add_writes(write.record, out);
   // The record of a counter or a set need not name the update that it was sent for.
-  std::erase_if(out.values, [&write](const CarriedValue& each) { return each.write == write.id; });
+  algo::erase_if(out.values, [&write](const CarriedValue& each) { return each.write == write.id; });
   out.values.push_back(
       {.write = write.id, .size_bytes = write.record.value.size(), .attempt = write.attempt});
 }
@@ -82,7 +83,7 @@ class Decoder final : public ValueReader {
     return snapshot ? groups::PartitionState::records_in(snapshot->state) : std::vector<Record>();
   }
 
-  std::map<std::tuple<Address, Address, GroupId>, Bytes> snapshots_;
+  TreeMap<std::tuple<Address, Address, GroupId>, Bytes> snapshots_;
 };
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "sim/builtin/vocabulary.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
@@ -28,7 +27,7 @@ void describe_mechanism(const MechanismSpec& spec, Vocabulary::Plugin& plugin) {
     // A strategy that cannot use the mechanism at all gives the better reason.
     const ReplicationSpec* const strategy = Replications::find(schedule.node.replication.name);
     const bool is_unusable = strategy != nullptr && strategy->has_leader &&
-                             std::ranges::count(strategy->mechanisms, spec.name) == 0;
+                             algo::count(strategy->mechanisms, spec.name) == 0;
     return is_unusable ? std::string() : spec.refuses(schedule.node, params);
   };
 }

@@ -1,6 +1,13 @@
 # Defines rejoin::NAME for the C libraries that have no CMake files in Debian 12. This file is installed
 # next to rejoin-config.cmake.
-foreach(rejoin_name IN ITEMS utf8proc cmark-gfm cmark-gfm-extensions crypto ssl nghttp2 z)
+set(rejoin_names utf8proc)
+if(REJOIN_WITH_SEARCH)
+  list(APPEND rejoin_names cmark-gfm cmark-gfm-extensions)
+endif()
+if(REJOIN_WITH_SERVERS)
+  list(APPEND rejoin_names crypto ssl nghttp2 z)
+endif()
+foreach(rejoin_name IN LISTS rejoin_names)
   if(REJOIN_STATIC)
     find_library(${rejoin_name}_LIBRARY lib${rejoin_name}.a REQUIRED)
   else()
@@ -11,8 +18,11 @@ foreach(rejoin_name IN ITEMS utf8proc cmark-gfm cmark-gfm-extensions crypto ssl 
     set_target_properties(rejoin::${rejoin_name} PROPERTIES IMPORTED_LOCATION ${${rejoin_name}_LIBRARY})
   endif()
 endforeach()
+if(NOT REJOIN_WITH_SERVERS)
+  return()
+endif()
 
-# Defines rejoin::images, for all that sim/os/image links. Only tar, gzip and zstd of libarchive are
+# Defines rejoin::images, for all that sim/servers/images links. Only tar, gzip and zstd of libarchive are
 # used, so a static link needs none of its other dependencies.
 if(NOT TARGET rejoin::images)
   add_library(rejoin::images INTERFACE IMPORTED)
@@ -27,7 +37,7 @@ if(NOT TARGET rejoin::images)
   endforeach()
 endif()
 
-# Defines rejoin::wire, for all that sim/wire links. It prefers two archives in every build: with them,
+# Defines rejoin::wire, for all that sim/servers/clients/wire links. It prefers two archives in every build: with them,
 # a program starts sooner, and needs no MongoDB or Protocol Buffers packages to run.
 if(NOT TARGET rejoin::wire)
   find_library(kms_message_LIBRARY NAMES libkms_message-static.a kms_message REQUIRED)

@@ -45,9 +45,9 @@ if(REJOIN_CORE_ONLY)
 endif()
 
 # The files that `rejoin init` writes, without anything that was built or installed next to them.
-file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} sim/app/templates/*)
+file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} sim/init/templates/*)
 list(FILTER files EXCLUDE REGEX "/(target|node_modules|__pycache__|results)/")
-list(TRANSFORM files REPLACE "^sim/app/templates/(.+)" "\\1" OUTPUT_VARIABLE names)
+list(TRANSFORM files REPLACE "^sim/init/templates/(.+)" "\\1" OUTPUT_VARIABLE names)
 foreach(folder IN ITEMS real/kafka real/mongodb real/patroni real/raft-store real/redis-cluster
     real/logkv real/shardkv real/operators strategies/bloom maelstrom/broadcast-python)
   file(GLOB example CONFIGURE_DEPENDS LIST_DIRECTORIES false RELATIVE ${PROJECT_SOURCE_DIR}
@@ -73,8 +73,8 @@ rejoin_embed(rejoin::reports page_playground FILES ${playground})
 
 # The vDSO through which real programs read the virtual clock, and take shortcuts.
 if(REJOIN_REAL)
-  set(tracer ${PROJECT_SOURCE_DIR}/sim/linux/tracer)
-  set(shortcuts ${PROJECT_SOURCE_DIR}/sim/linux/shortcuts)
+  set(tracer ${PROJECT_SOURCE_DIR}/sim/servers/linux/tracer)
+  set(shortcuts ${PROJECT_SOURCE_DIR}/sim/servers/linux/shortcuts)
   foreach(name IN ITEMS vdso noisy_vdso)
     set(vdso ${PROJECT_BINARY_DIR}/embedded/rejoin_${name}.so)
     add_custom_command(OUTPUT ${vdso}

@@ -25,13 +25,15 @@ endfunction()
 
 # Sets `sqlite`, `re2`, `yaml`, `fmt`, `utf8proc`, `cmark` and `crypto` to the libraries to link.
 macro(rejoin_name_libraries)
-  find_package(SQLite3 REQUIRED)
-  set(sqlite SQLite::SQLite3)
-  if(TARGET SQLite3::SQLite3)  # newer versions of CMake deprecate the other name
-    set(sqlite SQLite3::SQLite3)
+  if(REJOIN_WITH_SEARCH)
+    find_package(SQLite3 REQUIRED)
+    set(sqlite SQLite::SQLite3)
+    if(TARGET SQLite3::SQLite3)  # newer versions of CMake deprecate the other name
+      set(sqlite SQLite3::SQLite3)
+    endif()
+    include(${PROJECT_SOURCE_DIR}/sim/cmake/re2.cmake)
+    set(re2 re2::re2)
   endif()
-  include(${PROJECT_SOURCE_DIR}/sim/cmake/re2.cmake)
-  set(re2 re2::re2)
   include(${PROJECT_SOURCE_DIR}/sim/cmake/c_libraries.cmake)
   set(utf8proc rejoin::utf8proc)
   set(cmark rejoin::cmark-gfm-extensions rejoin::cmark-gfm)

@@ -9,7 +9,7 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 # Code that need not be fast gets -Og, which compiles as fast as -O0 because it emits fewer functions.
 # xxHash 0.8.3 forces inlining that g++ cannot do at -Og.
-set(REJOIN_COLD_FLAGS -Og -DXXH_NO_INLINE_HINTS=1)
+set(REJOIN_COLD_FLAGS -Og -DREJOIN_COLD -DXXH_NO_INLINE_HINTS=1)
 # Assertions of libraries stay on in release; ours (CHECK_THAT) always are.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)

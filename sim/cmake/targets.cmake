@@ -18,90 +18,136 @@ function(rejoin_unity target)
   set_property(SOURCE ${REJOIN_EDITED} PROPERTY COMPILE_OPTIONS ${REJOIN_WARNINGS})
 endfunction()
 
-# The headers that nearly every file includes are parsed once. Files still include what they use: a
-# build with CMAKE_DISABLE_PRECOMPILE_HEADERS=ON fails where they do not.
-file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
-add_library(rejoin_precompiled OBJECT ${PROJECT_BINARY_DIR}/precompiled.cpp)
-target_link_libraries(rejoin_precompiled PRIVATE rejoin_flags)
-# In quotes they are found as any file finds them, by no path of this machine.
-target_precompile_headers(rejoin_precompiled PRIVATE <algorithm> <deque> <functional> <memory> <set>
-  [["model/check.hpp"]] [["model/env.hpp"]] [["model/facts.hpp"]] [["model/run_record.hpp"]]
-  [["model/schedule.hpp"]])
-if(NOT REJOIN_CORE_ONLY)
-  target_link_libraries(rejoin_flags INTERFACE ${json})
-  target_precompile_headers(rejoin_precompiled PRIVATE <filesystem> <sstream> <nlohmann/json.hpp>)
-endif()
+# rejoin_split(TARGET REGEX): compiles the sources that match as one unit, and the others as another.
+function(rejoin_split target regex)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${target} SOURCES)
+  set_property(SOURCE ${sources} PROPERTY UNITY_GROUP rest)
+  list(FILTER sources INCLUDE REGEX ${regex})
+  set_property(SOURCE ${sources} PROPERTY UNITY_GROUP matching)
+endfunction()
 
-# rejoin_library(NAME STATIC|OBJECT FOLDERS LIBRARY...): every .cpp below the folders. LIBRARY... are
-# third-party libraries. The project's own are linked by each program (rejoin_link), so that one
-# program can take the protocols with their planted bugs and another without.
-function(rejoin_library name kind folders)
-  list(TRANSFORM folders PREPEND ${PROJECT_SOURCE_DIR}/)
-  list(TRANSFORM folders APPEND /*.cpp)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folders})
-  # These belong to other targets.
-  list(FILTER sources EXCLUDE REGEX
-    "/(model/mutant|app/allocator|app/guard|app/main|app/templates/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
-  if(name STREQUAL rejoin_hosting)
-    list(FILTER sources EXCLUDE REGEX "/sim/hosting/(attach|inspect)/")  # They are in the core.
+# rejoin_precompile(NAME): parses the headers that nearly every file includes. Files still include
+# what they use: a build with CMAKE_DISABLE_PRECOMPILE_HEADERS=ON fails where they do not.
+function(rejoin_precompile name)
+  file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/precompiled.cpp)
+  target_link_libraries(${name} PRIVATE rejoin_flags)
+  # In quotes they are found as any file finds them, by no path of this machine.
+  target_precompile_headers(${name} PRIVATE <algorithm> <deque> <functional> <memory>
+    [["model/algo.hpp"]] [["model/check.hpp"]] [["model/env.hpp"]] [["model/facts.hpp"]]
+    [["model/run_record.hpp"]] [["model/schedule.hpp"]])
+  if(REJOIN_WITH_RUNNER)
+    target_precompile_headers(${name} PRIVATE <filesystem> <sstream> <nlohmann/json.hpp>)
   endif()
-  if(NOT REJOIN_REAL)
-    # The files directly in sim/linux are portable, and the commands need them everywhere.
-    list(FILTER sources EXCLUDE REGEX "/sim/(hosting/real|linux/[^/]+)/")
-  endif()
-  add_library(${name} ${kind} ${sources})
-  target_link_libraries(${name} PUBLIC rejoin_flags ${ARGN})
+endfunction()
+if(REJOIN_WITH_RUNNER)
+  target_link_libraries(rejoin_flags INTERFACE ${json})
+endif()
+rejoin_precompile(rejoin_precompiled)
+
+# rejoin_unit(NAME SOURCE...): an OBJECT library, so that the linker keeps the registrations of plugins.
+function(rejoin_unit name)
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${ARGN})
+  target_link_libraries(${name} PUBLIC rejoin_flags)
   target_precompile_headers(${name} REUSE_FROM rejoin_precompiled)
   rejoin_unity(${name})
 endfunction()
 
-# Links libraries of the project, in any order, with the objects of plugin folders whole.
-function(rejoin_link program)
-  set(static)
-  rejoin_after_merging(libraries ${ARGN})
-  foreach(library IN LISTS libraries)
-    get_target_property(kind ${library} TYPE)
-    if(kind STREQUAL STATIC_LIBRARY)
-      list(APPEND static ${library})
-    else()
-      target_link_libraries(${program} PRIVATE ${library})
+# rejoin_library(NAME PART runner|search|servers [CORE] FOLDERS FOLDER... [LINK LIBRARY...]): declares
+# the library rejoin_NAME, and adds it to REJOIN_RUNNER, REJOIN_SEARCH or REJOIN_SERVERS. With CORE it
+# is also in REJOIN_CORE, which uses no YAML, terminal or threads, and builds with any compiler.
+# LINK names third-party libraries. The project's own are linked by each program (rejoin_link).
+macro(rejoin_library name)
+  cmake_parse_arguments(its CORE PART "FOLDERS;LINK" ${ARGN})
+  foreach(folder IN LISTS its_FOLDERS)
+    set(library_of_${folder} rejoin_${name})
+  endforeach()
+  list(APPEND rejoin_folders ${its_FOLDERS})
+  string(TOUPPER ${its_PART} part)
+  if(REJOIN_WITH_${part} OR (its_CORE AND REJOIN_CORE_ONLY))
+    rejoin_unit(rejoin_${name})
+    target_link_libraries(rejoin_${name} PUBLIC ${its_LINK})
+    list(APPEND REJOIN_${part} rejoin_${name})
+    if(its_CORE)
+      list(APPEND REJOIN_CORE rejoin_${name})
+    endif()
+  endif()
+endmacro()
+
+# Gives each source to the library of its innermost declared directory.
+function(rejoin_add_libraries)
+  list(TRANSFORM rejoin_folders APPEND /*.cpp)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${rejoin_folders})
+  list(REMOVE_DUPLICATES sources)
+  # These belong to other targets.
+  list(FILTER sources EXCLUDE REGEX "/(app/(allocator|guard|main)|init/templates/.*|libraft/libraft)\.cpp$")
+  if(NOT REJOIN_REAL)
+    # Only the images and the wire protocols are portable.
+    list(FILTER sources EXCLUDE REGEX "^sim/servers/(linux/|clients/(requests/)?[^/]+$|host/)")
+  endif()
+  foreach(source IN LISTS sources)
+    set(folder ${source})
+    while(NOT DEFINED library_of_${folder})
+      cmake_path(GET folder PARENT_PATH folder)
+    endwhile()
+    set(library ${library_of_${folder}})
+    if(source STREQUAL model/mutant.cpp)
+      set(library rejoin_protocols)  # It is compiled again with the planted bugs.
+    endif()
+    if(TARGET ${library})
+      target_sources(${library} PRIVATE ${source})
     endif()
   endforeach()
-  list(JOIN static "," group)
-  target_link_libraries(${program} PRIVATE "$<LINK_GROUP:RESCAN,${group}>")
+endfunction()
+
+# rejoin_link(PROGRAM LIBRARY...): links libraries of the project, which may come in any order.
+function(rejoin_link program)
+  set(libraries ${ARGN})
+  if(rejoin_protocols_hunt IN_LIST libraries)  # it takes the place of the ordinary protocols
+    list(REMOVE_ITEM libraries rejoin_protocols)
+  endif()
+  # The core comes first, so that the linker takes its template instances, which may be optimized.
+  set(others ${libraries})
+  list(REMOVE_ITEM others ${REJOIN_CORE} rejoin_protocols_hunt rejoin_host rejoin_hosting)
+  list(REMOVE_ITEM libraries ${others})
+  target_link_libraries(${program} PRIVATE ${libraries} ${others} rejoin_embedded)
+endfunction()
+
+# rejoin_program(NAME LIBRARY...): a command-line program.
+function(rejoin_program name)
+  add_executable(${name} EXCLUDE_FROM_ALL)
+  target_precompile_headers(${name} REUSE_FROM rejoin_precompiled)
+  rejoin_link(${name} rejoin_allocator ${ARGN})
+  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+endfunction()
+
+# rejoin_compile_with(FLAGS LIBRARY...): adds flags to those of the libraries that are configured.
+function(rejoin_compile_with flags)
+  rejoin_precompile(rejoin_precompiled_again)
+  target_compile_options(rejoin_precompiled_again PRIVATE "SHELL:${flags}")
+  foreach(library IN LISTS ARGN)
+    if(TARGET ${library})
+      target_compile_options(${library} PRIVATE "SHELL:${flags}")
+      target_precompile_headers(${library} REUSE_FROM rejoin_precompiled_again)
+    endif()
+  endforeach()
 endfunction()
 
 # rejoin_optimize(LIBRARY...): compiles these libraries of a quick build at -O2.
 function(rejoin_optimize)
-  rejoin_after_merging(libraries ${ARGN})
   list(TRANSFORM REJOIN_SKIPPED_PASSES PREPEND -f OUTPUT_VARIABLE passes)
-  foreach(library IN LISTS libraries)
-    target_compile_options(${library} PRIVATE -O2 -UXXH_NO_INLINE_HINTS ${passes}
-      "$<$<CXX_COMPILER_ID:GNU>:-fstack-reuse=all;-flifetime-dse=2>")
-    set_target_properties(${library} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)  # they are for -Og
-  endforeach()
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    list(APPEND passes -fstack-reuse=all -flifetime-dse=2)
+  endif()
+  string(JOIN " " flags -O2 -UREJOIN_COLD -UXXH_NO_INLINE_HINTS ${passes})
+  rejoin_compile_with(${flags} ${ARGN})
 endfunction()
 
 # rejoin_compile_quickly(LIBRARY...): compiles these libraries of a release build like a quick build.
 function(rejoin_compile_quickly)
   list(JOIN REJOIN_COLD_FLAGS " " flags)
-  foreach(library IN LISTS ARGN)
-    get_target_property(replacement ${library} REJOIN_REPLACED_BY)
-    if(replacement)
-      list(GET replacement 0 library)
-    endif()
-    target_compile_options(${library} PRIVATE "SHELL:${flags}")
-    set_target_properties(${library} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)  # they are for -O2
-  endforeach()
-endfunction()
-
-# rejoin_program(NAME PROTOCOL_LIBRARY): the command-line program, with those protocols.
-function(rejoin_program name protocols)
-  add_executable(${name} sim/app/main.cpp)
-  target_precompile_headers(${name} REUSE_FROM rejoin_precompiled)
-  # The core comes first, so that the linker takes its template instances, which may be optimized.
-  rejoin_link(${name} rejoin_allocator ${protocols} ${REJOIN_SIMULATOR} ${REJOIN_COMMANDS})
-  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+  rejoin_compile_with(${flags} ${ARGN})
 endfunction()
 
 # rejoin_describe_build(SOURCE): defines the commit, which is empty outside a repository, and whether

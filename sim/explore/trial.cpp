@@ -4,16 +4,19 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/campaign_record.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 #include "model/utf8.hpp"
 #include "model/wire.hpp"
-#include "sim/explore/checked_run.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/fuzz/checkup/premise.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/focus.hpp"
 #include "sim/invariants/invariant.hpp"
+#include "sim/rerun/checked_run.hpp"
+#include "sim/rerun/run_causes.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/run/timeline/step_words.hpp"
 #include "sim/run/verdict/verdict.hpp"
@@ -77,7 +80,7 @@ Trial without_setup(const Schedule& schedule, const RunRecord& record) {
 bool fails_after_start(const RunRecord& record) {
   static constexpr Duration kStartMax = 5s;
   const Violation& first = record.violations.front();
-  return std::ranges::any_of(record.outages, [&first](const Outage& each) {
+  return algo::any_of(record.outages, [&first](const Outage& each) {
     return each.node == first.node && each.until <= first.at && first.at - each.until <= kStartMax;
   });
 }
@@ -124,8 +127,8 @@ std::vector<StrikeAim> sample_aims(const Sightings& seen, const std::vector<Stri
     const StrikeAim aim{.strike = window.strike,
                         .at = std::chrono::floor<std::chrono::microseconds>(chosen.at) + 1us,
                         .node = chosen.node};
-    const bool may = window.victims.empty() || std::ranges::count(window.victims, aim.node) != 0;
-    if (may && std::ranges::count(out, aim) == 0) out.push_back(aim);
+    const bool may = window.victims.empty() || algo::count(window.victims, aim.node) != 0;
+    if (may && algo::count(out, aim) == 0) out.push_back(aim);
   }
   return out;
 }
@@ -280,7 +283,7 @@ tl::expected<Schedule, std::string> draw_runnable(const Scenario& scenario,
 }
 
 bool Trial::may_differ() const {
-  return std::ranges::count(warning_codes, kReplayMayDiffer) != 0;
+  return algo::count(warning_codes, kReplayMayDiffer) != 0;
 }
 
 std::vector<Signature> Trial::findings() const {
@@ -290,16 +293,16 @@ std::vector<Signature> Trial::findings() const {
 }
 
 bool Trial::shows(const Signature& signature) const {
-  return std::ranges::count(findings(), signature) != 0;
+  return algo::count(findings(), signature) != 0;
 }
 
 bool Trial::breaks(std::string_view what) const {
-  return std::ranges::count(signatures, what, &Signature::what) != 0;
+  return algo::count(signatures, what, &Signature::what) != 0;
 }
 
 Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_may_fail,
                 std::vector<std::vector<std::int64_t>>* samples, bool is_incident) {
-  std::map<std::string, std::map<std::string, std::uint64_t>> phases;
+  TreeMap<std::string, TreeMap<std::string, std::uint64_t>> phases;
   RunOptions counting = options;
   Reached reached;
   const bool finds_causes = options.has_controls && runs_programs(schedule);
@@ -316,7 +319,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
     credit_samples(record);
     *samples = record.samples;
   }
-  std::map<std::string, ReportedCause> causes;
+  TreeMap<std::string, ReportedCause> causes;
   if (finds_causes && record.verdict != Verdict::pass) {
     add_causes(schedule, options, record);
     Trial bare;
@@ -329,7 +332,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   // A fault may defeat an operator's step in some seeds, but not in all.
   for (const FaultRecord& step : record.faults) {
     if (step.may_miss || step.command == FaultRecord::Command::none ||
-        std::ranges::count(schedule.expect.vacuous, step.fault) != 0)
+        algo::count(schedule.expect.vacuous, step.fault) != 0)
       continue;
     record.judged["step \"" + step.label + '"'] =
         step.command == FaultRecord::Command::disturbed ? 0 : 1;
@@ -379,12 +382,12 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   // What is promised besides may have nothing to judge; what was asked for may not.
   std::vector<std::string> asked = required_invariants(schedule);
   for (const std::string& name : schedule.expect.vacuous) std::erase(asked, name);
-  std::erase_if(out.judged, [&asked](const auto& each) {
+  algo::erase_if(out.judged, [&asked](const auto& each) {
     return each.second == 0 && !is_search_goal(each.first) &&
-           std::find(asked.begin(), asked.end(), each.first) == asked.end();
+           algo::find(asked, each.first) == asked.end();
   });
-  std::erase_if(out.unjudged,
-                [&out](const auto& each) { return !out.judged.contains(each.first); });
+  algo::erase_if(out.unjudged,
+                 [&out](const auto& each) { return !out.judged.contains(each.first); });
   for (const Transition& transition : record.transitions) {
     out.began[transition.label] = record.timeline_time(transition.at);
   }
@@ -410,8 +413,7 @@ ReportedCause reported_cause(const Signature& signature, const RunRecord& record
   ReportedCause out{.symptom = sentence_of(signature, record)};
   const std::string& name = own != nullptr ? own->invariant : out.symptom;
   if (!record.cause_details.contains(name)) return out;
-  if (own != nullptr &&
-      own != &*std::ranges::find(record.violations, name, &Violation::invariant)) {
+  if (own != nullptr && own != &*algo::find(record.violations, name, &Violation::invariant)) {
     RunRecord focused = record;
     put_first(signature, focused);
     add_causes(schedule, options, focused);

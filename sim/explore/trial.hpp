@@ -7,7 +7,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,9 +17,10 @@
 #include "model/fields.hpp"
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
-#include "sim/explore/signature.hpp"
-#include "sim/explore/workers.hpp"
+#include "model/tree_map.hpp"
 #include "sim/os/code_witness.hpp"
+#include "sim/rerun/signature.hpp"
+#include "sim/rerun/workers.hpp"
 #include "sim/run/observers/sightings.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -49,15 +49,15 @@ struct Trial {
   // Every way in which it failed, in order of time; empty when it did not.
   std::vector<Signature> signatures;
   std::vector<std::string> broke;  // for each of them, as a sentence; or why the process died
-  std::map<std::string, std::uint64_t> judged;    // by invariant
-  std::map<std::string, std::string> unjudged;    // what one that never judged lacked
-  std::map<std::string, std::uint64_t> injected;  // by fault
+  TreeMap<std::string, std::uint64_t> judged;    // by invariant
+  TreeMap<std::string, std::string> unjudged;    // what one that never judged lacked
+  TreeMap<std::string, std::uint64_t> injected;  // by fault
   // By fault and by the phase of the cluster (RunOptions::phases).
-  std::map<std::string, std::map<std::string, std::uint64_t>> injected_in;
-  std::map<std::string, MonotonicTime> began;  // steps that fired, by label
+  TreeMap<std::string, TreeMap<std::string, std::uint64_t>> injected_in;
+  TreeMap<std::string, MonotonicTime> began;  // steps that fired, by label
   // Phases of protocols, and kinds of messages: how often; 0 of what could have been.
-  std::map<std::string, std::uint64_t> reached;
-  std::map<std::string, std::uint64_t> messages_sent;
+  TreeMap<std::string, std::uint64_t> reached;
+  TreeMap<std::string, std::uint64_t> messages_sent;
   PhaseStrikes strikes{};
   // An encoded Variation: `seed` then only numbers the run, and `drawn` gives its schedule. Empty:
   // the seed's own schedule was run.
@@ -65,8 +65,8 @@ struct Trial {
   std::string mutation{};  // that made the variation: `aimed`, `branched`, `remixed`
   Leads leads{};           // from a worker to the guide; empty for everyone else
   // As in RunRecord.
-  std::map<std::string, std::uint64_t> served{};
-  std::map<std::string, std::uint64_t> missed{};
+  TreeMap<std::string, std::uint64_t> served{};
+  TreeMap<std::string, std::uint64_t> missed{};
   std::vector<std::string> warnings{};
   os::CodeHashes hashes{};  // of the real programs and libraries that it ran
   Duration setup_time{};    // `began` and `first_violation` count from its end
@@ -76,9 +76,9 @@ struct Trial {
   std::vector<std::string> warning_codes{};  // one for each warning
   std::uint64_t drawn_faults = 0;            // that a nemesis injected
   DrawnFeatures features{};
-  std::map<std::string, Key> keys{};  // by signature: a key that shows it, or an empty one
+  TreeMap<std::string, Key> keys{};  // by signature: a key that shows it, or an empty one
   // The causes by signature. Only real programs have them, because their runs are slow to repeat.
-  std::map<std::string, ReportedCause> causes{};
+  TreeMap<std::string, ReportedCause> causes{};
   // The node of the first violation had been started again only a few seconds before it.
   bool fails_after_start = false;
 

@@ -1,5 +1,6 @@
 // Two halves that meet in one host alone: each half sees its own and the bridge, and no majority
 // sees itself whole (Jepsen's "bridge" nemesis).
+#include "model/algo.hpp"
 #include "sim/faults/link_fault.hpp"
 
 namespace rejoin::sim::faults::bridge {
@@ -16,7 +17,7 @@ std::vector<std::vector<Address>> halves(const FaultSite& site) {
     key.what = host.value;
     ranked.emplace_back(draw(key), host);
   }
-  std::stable_sort(ranked.begin(), ranked.end());
+  algo::stable_sort(ranked);
   std::vector<std::vector<Address>> out(2);
   for (std::size_t i = 0; i < ranked.size(); ++i) {
     out[2 * i < ranked.size() ? 0 : 1].push_back(ranked[i].second);

@@ -1,6 +1,7 @@
 // Kills what runs on hosts: the machine, with what its disk had not synced (all but a torn tail),
 // or the process alone, whose appended bytes the machine still writes. Given a duration, it is
 // started again after that.
+#include "model/algo.hpp"
 #include "sim/faults/crash_points.hpp"
 #include "sim/faults/fault.hpp"
 
@@ -14,7 +15,7 @@ Injection inject(FaultSite& site) {
   };
   std::vector<Address> crashed = site.hosts.at("target");
   // A host that is down counts if the crash cancels its start.
-  std::erase_if(crashed, [&](Address host) { return !site.kernel.is_up(host) && !crash(host); });
+  algo::erase_if(crashed, [&](Address host) { return !site.kernel.is_up(host) && !crash(host); });
   out.touched = crashed.size();
   out.end = [&kernel = site.kernel, crashed, pending = crash_at_calls(site, crashed, crash)] {
     pending.finish();

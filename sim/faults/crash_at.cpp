@@ -1,5 +1,6 @@
 // Crashes a host at its n-th boundary of a kind from now on, even between two sends of one handler,
 // and starts it again after `down`, or when the fault is taken back.
+#include "model/algo.hpp"
 #include "sim/faults/tripwire_fault.hpp"
 
 namespace rejoin::sim::faults::crash_at {
@@ -7,7 +8,7 @@ namespace {
 
 Boundary boundary_of(const Params& params) {
   const auto& name = params.get<std::string>("boundary");
-  return static_cast<Boundary>(std::ranges::find(kBoundaryNames, name) - kBoundaryNames.begin());
+  return static_cast<Boundary>(algo::find(kBoundaryNames, name) - kBoundaryNames.begin());
 }
 
 Injection inject(FaultSite& site) {

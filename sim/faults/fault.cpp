@@ -1,9 +1,9 @@
 #include "sim/faults/fault.hpp"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "sim/kernel/network/network.hpp"
@@ -108,8 +108,8 @@ FaultTraits traits_of(const Step& step) {
 }
 
 bool any_fault(const Schedule& schedule, bool FaultTraits::*trait) {
-  return std::ranges::any_of(schedule.timeline,
-                             [trait](const Step& step) { return traits_of(step).*trait; });
+  return algo::any_of(schedule.timeline,
+                      [trait](const Step& step) { return traits_of(step).*trait; });
 }
 
 std::uint64_t done_by(const Injection& injection, const Kernel& kernel) {
@@ -167,7 +167,7 @@ CrashScope crash_scope_of(const Params& params) {
 std::optional<ValueProblem> needs_known_name(const Params& params, const std::string& kind,
                                              const std::vector<std::string>& known) {
   const auto& name = params.get<std::string>(kind);
-  if (std::ranges::find(known, name) != known.end()) return std::nullopt;
+  if (algo::find(known, name) != known.end()) return std::nullopt;
   const std::string near = nearest_name(name, known);
   const std::string hint =
       near.empty() ? ", only " + join(known) : ": did you mean `" + near + "`?";

@@ -9,7 +9,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +20,7 @@
 #include "model/random.hpp"
 #include "model/registry.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "model/value_problem.hpp"
 #include "sim/kernel/kernel.hpp"
 
@@ -60,8 +60,8 @@ struct FaultSite {
   Agenda& agenda;
   // By parameter of type hosts and host_sets: who that is now, in order of address (of node ids for
   // one kind of host), without doubles.
-  std::map<std::string, std::vector<Address>, std::less<>> hosts{};
-  std::map<std::string, std::vector<std::vector<Address>>, std::less<>> sets{};
+  TreeMap<std::string, std::vector<Address>> hosts{};
+  TreeMap<std::string, std::vector<std::vector<Address>>> sets{};
   std::string_view label{};  // of the step
   // Resolves selectors at the time of the call. May be empty. A copy may outlive the site.
   std::function<std::vector<Address>(const Selectors&)> resolve{};

@@ -1,9 +1,9 @@
 // Restarts a node with the equivalent of etcd's --force-new-cluster
 // (protocols/assembly/bootstrap.hpp).
-#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/faults/operating.hpp"
 
 namespace rejoin::sim::faults::force_new_cluster {
@@ -23,7 +23,7 @@ Injection inject(FaultSite& site) {
       [founded, hosts, &kernel = site.kernel](const FactSource& source, const Fact& fact) {
         const auto* const cluster = std::get_if<fact::ClusterFounded>(&fact);
         if (cluster == nullptr || !cluster->is_forced || *founded == hosts.size()) return;
-        if (std::ranges::count(hosts, kernel.address_of(source.node)) != 0) ++*founded;
+        if (algo::count(hosts, kernel.address_of(source.node)) != 0) ++*founded;
       });
   // Until the new cluster is on its disk, another restart would bring back the old one.
   site.agenda.hold_step();
@@ -31,7 +31,7 @@ Injection inject(FaultSite& site) {
       site.kernel, site.agenda, kFoundingTimeout,
       [founded, hosts, &kernel = site.kernel] {
         const auto is_up = [&kernel](Address host) { return kernel.is_up(host); };
-        return std::cmp_greater_equal(*founded, std::ranges::count_if(hosts, is_up));
+        return std::cmp_greater_equal(*founded, algo::count_if(hosts, is_up));
       },
       [&agenda = site.agenda](bool /*is_founded*/) { agenda.release_step({}); });
   out.did = [founded] { return *founded; };

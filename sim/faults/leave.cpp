@@ -1,4 +1,5 @@
 // Decommissions running members, like `nodetool decommission` or `cockroach node decommission`.
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "sim/faults/leave/external.hpp"
 #include "sim/faults/orders.hpp"
@@ -12,14 +13,14 @@ bool can_spare(const FaultSite& site, const std::vector<Address>& hosts) {
   std::uint32_t staying = 0;
   for (const NodeId node : nodes_that(cluster, &Role::holds_data)) {
     const Address host = site.kernel.address_of(node);
-    if (!site.kernel.is_spare(host) && std::ranges::count(hosts, host) == 0) ++staying;
+    if (!site.kernel.is_spare(host) && algo::count(hosts, host) == 0) ++staying;
   }
   return staying >= std::max(cluster.copies, 2U);
 }
 
 Injection inject(FaultSite& site) {
   std::vector<Address> hosts = site.hosts.at("target");
-  std::erase_if(hosts, [&site](Address host) { return !site.kernel.is_up(host); });
+  algo::erase_if(hosts, [&site](Address host) { return !site.kernel.is_up(host); });
   const bool keeps_replicas = site.params.get<bool>("keep_replicas");
   if (site.schedule != nullptr && !capabilities_of(*site.schedule).reports_members)
     return keeps_replicas && !can_spare(site, hosts) ? Injection{} : leave_external(site, hosts);

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/kernel/network/network.hpp"
 
@@ -33,9 +34,8 @@ namespace rejoin::sim {
   if (site.params.get<bool>("one_way")) return LinkSet::from_to(from, to);
   if (to_all) return LinkSet::touching(from);
   if (from_all) return LinkSet::touching(to);
-  const bool apart = std::none_of(from.begin(), from.end(), [&](Address host) {
-    return std::binary_search(to.begin(), to.end(), host);
-  });
+  const bool apart = algo::none_of(
+      from, [&](Address host) { return std::binary_search(to.begin(), to.end(), host); });
   if (apart) return LinkSet::between({from, to});
   std::vector<std::pair<Address, Address>> pairs;
   for (const Address a : from) {

@@ -1,7 +1,6 @@
 #include "sim/faults/operating.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "model/command_words.hpp"
@@ -9,6 +8,7 @@
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::faults {
 
@@ -103,7 +103,7 @@ std::optional<ValueProblem> operating_problem(const Params& params, const Schedu
   }
   const auto systems = operating::systems_of(params.get<Selectors>(hosts), schedule.cluster);
   const std::string process = params.has("process") ? process_of(params) : "";
-  std::set<std::string> processes;
+  TreeSet<std::string> processes;
   for (const SystemOptions* const system : systems) {
     const std::string wrong =
         command.empty() ? "" : problem_of_words(params.get<std::string>(command), *system);

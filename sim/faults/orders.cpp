@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 
 namespace rejoin::sim::faults {
@@ -37,7 +38,7 @@ void on_report(Orders& orders, const FactSource& source, const Fact& fact) {
   const auto* const departed = logged_as<logged::MemberDeparted>(fact);
   const auto* const rejected = logged_as<logged::OrderRejected>(fact);
   const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
-  std::erase_if(orders.open, [&](NodeId node) {
+  algo::erase_if(orders.open, [&](NodeId node) {
     // A leader that removes itself exits before it can answer.
     if ((halted != nullptr && source.node == node && halted->code == HaltCode::departed) ||
         (departed != nullptr && departed->node == node)) {
@@ -55,7 +56,7 @@ void on_report(Orders& orders, const FactSource& source, const Fact& fact) {
 std::vector<NodeId> nodes_among(const Kernel& kernel, const std::vector<Address>& hosts) {
   std::vector<NodeId> out;
   for (NodeId node(1); !kernel.address_of(node).is_none(); node = node.next()) {
-    if (std::ranges::count(hosts, kernel.address_of(node)) != 0) out.push_back(node);
+    if (algo::count(hosts, kernel.address_of(node)) != 0) out.push_back(node);
   }
   return out;
 }
@@ -100,8 +101,8 @@ std::optional<ValueProblem> order_problem(const Params& params, const Schedule& 
   }
   const std::uint32_t nodes = schedule.cluster.nodes;
   const auto& target = params.get<Selectors>("target");
-  auto going = std::max<std::uint32_t>(1, static_cast<std::uint32_t>(std::ranges::count(
-                                              target, Selector::Kind::node, &Selector::kind)));
+  auto going = std::max<std::uint32_t>(
+      1, static_cast<std::uint32_t>(algo::count(target, Selector::Kind::node, &Selector::kind)));
   for (const Selector& each : target) {
     if (each.kind == Selector::Kind::twin) {
       return ValueProblem("a twin is not a separate member; name its node", "target");

@@ -1,6 +1,7 @@
 // Two hosts (or groups) that cannot see each other, while everyone else sees both: the partition
 // that systems are least prepared for, since there is no side to take (Alfatafta et al., "Toward a
 // Generic Fault Tolerance Technique for Partial Network Partitioning", OSDI 2020).
+#include "model/algo.hpp"
 #include "sim/faults/link_fault.hpp"
 
 namespace rejoin::sim::faults::partial_partition {
@@ -13,7 +14,7 @@ Injection inject(FaultSite& site) {
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   const auto& other = params.get<Selectors>("other");
   for (const Selector& host : params.get<Selectors>("one")) {
-    if (std::find(other.begin(), other.end(), host) == other.end()) continue;
+    if (algo::find(other, host) == other.end()) continue;
     return ValueProblem(
         to_text(host) + " is on both sides, but a host cannot be cut off from itself", "other");
   }

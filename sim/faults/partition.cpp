@@ -1,5 +1,6 @@
 // Splits hosts into groups that cannot reach each other. A host in no group reaches all. What is
 // under way across the split is lost.
+#include "model/algo.hpp"
 #include "sim/faults/link_fault.hpp"
 
 namespace rejoin::sim::faults::partition {
@@ -15,7 +16,7 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   for (std::size_t a = 0; a < groups.size(); ++a) {
     for (std::size_t b = 0; b < a; ++b) {
       for (const Selector& host : groups[a]) {
-        if (std::find(groups[b].begin(), groups[b].end(), host) == groups[b].end()) continue;
+        if (algo::find(groups[b], host) == groups[b].end()) continue;
         return ValueProblem(to_text(host) + " is in two groups, but a host can be in at most one",
                             "groups");
       }

@@ -1,8 +1,7 @@
 // A manual failover, like `patronictl failover` or an unclean election by kafka-leader-election.sh.
-#include <map>
 #include <memory>
-#include <set>
 
+#include "model/tree_map.hpp"
 #include "sim/faults/orders.hpp"
 
 namespace rejoin::sim::faults::promote {
@@ -10,8 +9,8 @@ namespace rejoin::sim::faults::promote {
 namespace {
 
 struct Tally {
-  std::map<NodeId, int> orders;  // that each target has received since this step began
-  std::set<NodeId> open;
+  TreeMap<NodeId, int> orders;  // that each target has received since this step began
+  TreeSet<NodeId> open;
   std::uint64_t promotions = 0;
 
   void on_logged(NodeId node, const fact::Logged& line) {

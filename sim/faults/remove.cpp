@@ -1,5 +1,6 @@
 // Removes members without moving their data first, like `etcdctl member remove` or `nodetool
 // removenode`. No failure detector is involved.
+#include "model/algo.hpp"
 #include "sim/faults/orders.hpp"
 
 namespace rejoin::sim::faults::remove {
@@ -7,7 +8,7 @@ namespace {
 
 Injection inject(FaultSite& site) {
   std::vector<Address> hosts = site.hosts.at("target");
-  std::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
+  algo::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
   return give_orders(site, Order::Kind::remove, hosts);
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/text/pattern.hpp"
 #include "sim/faults/operating.hpp"
 
@@ -98,7 +99,7 @@ void attempt(const std::shared_ptr<Job>& job) {
 Injection inject(FaultSite& site) {
   std::vector<Address> hosts = site.hosts.at("on");
   if (hosts.size() > 1) {
-    std::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
+    algo::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
   }
   const auto& on = site.params.get<Selectors>("on");
   const bool follows_leader = on.size() == 1 && on.front().kind == Selector::Kind::leader &&

@@ -1,4 +1,5 @@
 // Sends a signal to a named process of a real program. The node stays up.
+#include "model/algo.hpp"
 #include "sim/faults/crash_points.hpp"
 #include "sim/faults/operating.hpp"
 
@@ -9,7 +10,7 @@ Injection inject(FaultSite& site) {
   const std::string process = process_of(site.params);
   const auto& name = site.params.get<std::string>("signal");
   std::vector<Address> hosts = site.hosts.at("target");
-  std::erase_if(hosts, [&](Address host) {
+  algo::erase_if(hosts, [&](Address host) {
     Operable* const machine = site.kernel.operable(host);
     return machine == nullptr || !machine->is_running(process);
   });

@@ -1,6 +1,7 @@
 // Stops real programs as a service manager does: a signal, and SIGKILL after a while.
 #include <memory>
 
+#include "model/algo.hpp"
 #include "sim/faults/operating.hpp"
 
 namespace rejoin::sim::faults::stop {
@@ -20,7 +21,7 @@ struct Shutdown {
 
 Injection inject(FaultSite& site) {
   std::vector<Address> hosts = site.hosts.at("target");
-  std::erase_if(hosts, [&site](Address host) { return !site.kernel.is_up(host); });
+  algo::erase_if(hosts, [&site](Address host) { return !site.kernel.is_up(host); });
   if (hosts.empty()) return {};
   const auto shutdown = std::make_shared<Shutdown>(Shutdown{site.kernel, hosts});
   site.agenda.hold_step();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 
 namespace rejoin::sim::faults {
@@ -26,7 +27,7 @@ inline constexpr std::string_view kPlacedByEnumerate =
   if (message == kAnyMessage || !capabilities_of(schedule).reports_internals) return std::nullopt;
   std::vector<std::string> known;
   for (const MessageSpec& spec : message_specs()) known.emplace_back(spec.name);
-  if (std::find(known.begin(), known.end(), message) != known.end()) return std::nullopt;
+  if (algo::find(known, message) != known.end()) return std::nullopt;
   const std::string nearest = nearest_name(message, known);
   return ValueProblem("there is no message `" + message + "`; " +
                           (nearest.empty() ? "use `any`, or a name that --trace shows"

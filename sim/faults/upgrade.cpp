@@ -1,11 +1,11 @@
 // Puts other software on hosts, one after the other: each is restarted with the new version, which
 // reads and speaks a newer wire format than the old one does (model/message.hpp). A version of 1
 // takes it back. Hosts that have the version are left alone.
-#include <algorithm>
 #include <memory>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 
 namespace rejoin::sim::faults::upgrade {
@@ -33,7 +33,7 @@ Injection inject(FaultSite& site) {
   const auto version = static_cast<std::uint32_t>(site.params.get<std::int64_t>("version"));
   std::vector<Address> hosts = site.hosts.at("target");
   // Who has it already is left alone.
-  std::erase_if(hosts, [&](Address host) { return site.kernel.version_of(host) == version; });
+  algo::erase_if(hosts, [&](Address host) { return site.kernel.version_of(host) == version; });
   const auto rollout =
       std::make_shared<Rollout>(Rollout{.kernel = site.kernel,
                                         .agenda = site.agenda,

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include <utility>
+#include "model/algo.hpp"
 #include "sim/faults/operating.hpp"
 
 namespace rejoin::sim::faults::upgrade_program {
@@ -65,7 +66,7 @@ void next(const std::shared_ptr<Rollout>& rollout) {
 
 Injection inject(FaultSite& site) {
   std::vector<Address> hosts = site.hosts.at("target");
-  std::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
+  algo::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
   if (hosts.empty()) return {};
   const auto rollout = std::make_shared<Rollout>(Rollout{.kernel = site.kernel,
                                                          .agenda = site.agenda,

@@ -4,6 +4,7 @@
 #include <memory>
 #include <numeric>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 #include "model/text/value_excerpt.hpp"
 #include "sim/history/json.hpp"
@@ -45,7 +46,7 @@ Datum Datum::list(std::vector<Datum> items) {
 }
 
 Datum Datum::set(std::vector<Datum> items) {
-  std::stable_sort(items.begin(), items.end());
+  algo::stable_sort(items);
   items.erase(std::unique(items.begin(), items.end()), items.end());
   return {Kind::set, {}, std::move(items)};
 }
@@ -53,8 +54,8 @@ Datum Datum::set(std::vector<Datum> items) {
 Datum Datum::map(std::vector<Datum> entries) {
   std::vector<std::size_t> order(entries.size() / 2);
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::stable_sort(order.begin(), order.end(),
-                   [&](std::size_t a, std::size_t b) { return entries[2 * a] < entries[2 * b]; });
+  algo::stable_sort(order,
+                    [&](std::size_t a, std::size_t b) { return entries[2 * a] < entries[2 * b]; });
   std::vector<Datum> sorted;
   sorted.reserve(entries.size());
   for (const std::size_t i : order) {

@@ -3,15 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::history::checking {
 
 namespace {
 
 void sort_by(Ops& ops, std::uint64_t Op::*moment) {
-  std::stable_sort(ops.begin(), ops.end(),
-                   [moment](const Op* a, const Op* b) { return a->*moment < b->*moment; });
+  algo::stable_sort(ops, [moment](const Op* a, const Op* b) { return a->*moment < b->*moment; });
 }
 
 }  // namespace
@@ -20,8 +21,8 @@ void sort_by_completion(Ops& ops) {
   sort_by(ops, &Op::end);
 }
 
-std::map<Datum, Ops> ops_by_key(const History& history) {
-  std::map<Datum, Ops> out;
+TreeMap<Datum, Ops> ops_by_key(const History& history) {
+  TreeMap<Datum, Ops> out;
   for (const Op& op : history.operations) out[op.micro_ops.front().key].push_back(&op);
   return out;
 }
@@ -46,7 +47,7 @@ Violation* Findings::add(const Op& op, const std::string& code, std::string_view
 }
 
 void Findings::note(std::string text) {
-  if (std::find(report.notes.begin(), report.notes.end(), text) != report.notes.end()) return;
+  if (algo::find(report.notes, text) != report.notes.end()) return;
   report.notes.push_back(std::move(text));
 }
 

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/objects.hpp"
 #include "sim/history/workload.hpp"
 
@@ -18,7 +18,7 @@ using objects::completes_before;
 // Stable.
 void sort_by_completion(Ops& ops);
 // For workloads without transactions: the operations on each key, in order of invocation.
-[[nodiscard]] std::map<Datum, Ops> ops_by_key(const History& history);
+[[nodiscard]] TreeMap<Datum, Ops> ops_by_key(const History& history);
 // A key for Violation::key. Empty for nil.
 [[nodiscard]] std::string key_text(const Datum& key);
 
@@ -40,7 +40,7 @@ class Findings {
   static constexpr std::int64_t kPerCodeMax = 10;
 
   const History& history_;
-  std::map<std::string, std::int64_t> counts_;  // by code
+  TreeMap<std::string, std::int64_t> counts_;  // by code
 };
 
 }  // namespace rejoin::sim::history::checking

@@ -10,13 +10,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/history.hpp"
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/datum.hpp"
 
 namespace rejoin::sim::history {
@@ -61,9 +61,9 @@ struct History {
 
   std::vector<Op> operations{};
   Place place = Place::line;
-  std::string_view who = "process";              // what the source calls a process
-  std::map<std::uint32_t, std::string> names{};  // of processes that the source does not number
-  bool has_times = true;                         // false: each event counts as one second
+  std::string_view who = "process";             // what the source calls a process
+  TreeMap<std::uint32_t, std::string> names{};  // of processes that the source does not number
+  bool has_times = true;                        // false: each event counts as one second
   int time_digits = 3;  // the decimal places of seconds that tell its events apart
 
   [[nodiscard]] History without_operations() const {

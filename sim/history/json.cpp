@@ -11,6 +11,7 @@
 #include "model/json_depth.hpp"
 #include "model/text/byte_runs.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "model/utf8.hpp"
 
 namespace rejoin::sim::history {
@@ -45,7 +46,7 @@ struct TextCursor {
 // without escapes are empty.
 struct Abridged {
   std::string text;
-  std::map<std::size_t, std::string_view> strings;  // by the position after their closing quote
+  TreeMap<std::size_t, std::string_view> strings;  // by the position after their closing quote
 };
 
 Abridged abridge(std::string_view text) {

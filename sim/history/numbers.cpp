@@ -1,8 +1,8 @@
 #include "sim/history/numbers.hpp"
 
-#include <algorithm>
 #include <optional>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 
 namespace rejoin::sim::history {
@@ -60,7 +60,7 @@ std::string text_of(const Decimal& number) {
 }
 
 bool has_number(const Datum& value) {
-  return value.kind() == Datum::Kind::number || std::ranges::any_of(value.items(), has_number);
+  return value.kind() == Datum::Kind::number || algo::any_of(value.items(), has_number);
 }
 
 }  // namespace

@@ -1,9 +1,11 @@
 #include "sim/history/objects.hpp"
 
+#include "model/tree_map.hpp"
+
 namespace rejoin::sim::history::objects {
 
-std::map<std::string, Operations> by_key(const History& history) {
-  std::map<std::string, Operations> out;
+TreeMap<std::string, Operations> by_key(const History& history) {
+  TreeMap<std::string, Operations> out;
   for (const Op& op : history.operations) {
     if (op.direct) continue;
     const Datum& key = op.micro_ops.front().key;

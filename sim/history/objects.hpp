@@ -1,11 +1,11 @@
 // A history of single operations, divided into the independent objects that its keys name.
 #pragma once
 
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/history.hpp"
 
 namespace rejoin::sim::history::objects {
@@ -17,7 +17,7 @@ using Operations = std::vector<const Op*>;
 inline constexpr std::string_view kOnlyKey = "register";
 
 // By Violation::key. Direct reads are left out.
-[[nodiscard]] std::map<std::string, Operations> by_key(const History& history);
+[[nodiscard]] TreeMap<std::string, Operations> by_key(const History& history);
 
 // The form in which values are compared. In a file they are compared as text, so that 1 and "1" are
 // one value. In a run, a system must return a value as it was given.

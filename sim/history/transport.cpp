@@ -1,8 +1,8 @@
 #include "sim/history/transport.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/excerpt.hpp"
 #include "sim/history/json.hpp"
@@ -46,7 +46,7 @@ bool changes_state(const Operation& operation) {
                                        ? Workloads::find(workload_of(operation))
                                        : nullptr;
   if (workload == nullptr) return changes_key(operation.kind);
-  return std::ranges::any_of(op_of(operation).micro_ops, [workload](const MicroOp& each) {
+  return algo::any_of(op_of(operation).micro_ops, [workload](const MicroOp& each) {
     const Function* const function = workload->find_function(each.function);
     return function != nullptr && function->changes;
   });

@@ -1,10 +1,10 @@
 #include "sim/history/workload.hpp"
 
-#include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::history {
 
@@ -46,7 +46,7 @@ std::vector<ParamSpec> Workload::params() const {
 }
 
 const Function* Workload::find_function(std::string_view function) const {
-  const auto at = std::ranges::find(functions, function, &Function::name);
+  const auto at = algo::find(functions, function, &Function::name);
   if (at != functions.end()) return &*at;
   return is_open ? &functions.back() : nullptr;
 }
@@ -71,7 +71,7 @@ std::optional<Misfit> problem_of(const Workload& workload, const History& histor
 
 Report check(const Workload& workload, const History& history, const Params& params) {
   Report out = workload.check(history, params);
-  std::set<decltype(Violation::key)> keys;
+  TreeSet<decltype(Violation::key)> keys;
   for (Violation& violation : std::exchange(out.violations, {})) {
     const bool is_first_of_key = keys.insert(violation.key).second;
     if (!is_first_of_key && out.violations.size() >= kReportedMax) continue;

@@ -10,7 +10,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +19,7 @@
 #include "model/params.hpp"
 #include "model/random.hpp"
 #include "model/registry.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/history.hpp"
 
 namespace rejoin::sim::history {
@@ -75,7 +75,7 @@ struct Report {
   // A search ran out of its budget, as a clause. Without violations the verdict is then unknown.
   std::string undecided{};
   std::vector<std::string> notes{};
-  std::map<std::string, std::int64_t> metrics{};  // by their names in a run record
+  TreeMap<std::string, std::int64_t> metrics{};  // by their names in a run record
   // Why only some anomalies could be ruled out, as a clause. A pass then says so.
   std::string partial{};
 };

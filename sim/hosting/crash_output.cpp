@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 namespace crash_output {
@@ -40,8 +42,8 @@ std::vector<std::string> shown_frames(const std::vector<crashes::Frame>& frames)
 void CrashOutput::read(std::string_view line, Time at) {
   if (line.ends_with('\r')) line.remove_suffix(1);
   if (!pending_.empty() && at - pending_.front().at > 2 * crash_output::kDyingTime) {
-    std::erase_if(pending_,
-                  [at](const Line& each) { return at - each.at > crash_output::kDyingTime; });
+    algo::erase_if(pending_,
+                   [at](const Line& each) { return at - each.at > crash_output::kDyingTime; });
   }
   pending_.push_back({std::string(line.substr(0, crash_output::kLineBytesMax)), at});
   if (!line.empty()) last_ = pending_.back();

@@ -4,7 +4,8 @@
 # ---- rejoin::rejoin, the same from a build and from an installation ------------------------------
 # One archive, linked whole: plugins register themselves, and nothing calls them by name.
 set(objects)
-rejoin_after_merging(libraries ${REJOIN_COMMANDS} ${REJOIN_CORE} rejoin_embedded)
+set(libraries ${REJOIN_CORE} ${REJOIN_ALL} rejoin_embedded)  # in the order of rejoin_link
+list(REMOVE_DUPLICATES libraries)
 foreach(library IN LISTS libraries)
   list(APPEND objects $<TARGET_OBJECTS:${library}>)
 endforeach()
@@ -15,7 +16,7 @@ target_link_libraries(rejoin_archive PRIVATE ${yaml} ${fmt} ${sqlite} ${re2} ${u
   rejoin::wire rejoin::images)
 
 # Apart from it, so that a program with a main of its own keeps that.
-add_library(rejoin_main STATIC $<TARGET_OBJECTS:rejoin>)
+add_library(rejoin_main STATIC $<TARGET_OBJECTS:rejoin_entry>)
 set_target_properties(rejoin_main PROPERTIES EXPORT_NAME main LINKER_LANGUAGE CXX)
 
 add_library(rejoin_library INTERFACE)
@@ -40,8 +41,8 @@ if(REJOIN_STATIC)
   add_library(rejoin_guard_off OBJECT sim/app/guard.cpp)
   target_link_libraries(rejoin_guard_off PUBLIC rejoin_flags)
   target_compile_definitions(rejoin_guard_off PRIVATE REJOIN_UNGUARDED)
-  add_executable(rejoin-static sim/app/main.cpp)
-  set(libraries rejoin_guard_off ${REJOIN_COMMANDS} ${REJOIN_CORE})
+  add_executable(rejoin-static)
+  set(libraries rejoin_entry rejoin_guard_off ${REJOIN_ALL})
   list(REMOVE_ITEM libraries rejoin_guard)
   rejoin_link(rejoin-static ${libraries})
   target_link_options(rejoin-static PRIVATE -static -s)
@@ -100,7 +101,7 @@ install(FILES sim/install/rejoin-config.cmake sim/cmake/re2.cmake sim/cmake/c_li
 # Without those that would ask projects for libraries which only the commands use.
 install(DIRECTORY model protocols sim DESTINATION include/rejoin COMPONENT library
   FILES_MATCHING PATTERN "*.hpp" PATTERN "rejoin_system.h" PATTERN schema_values.hpp EXCLUDE
-  REGEX "/sim/(app|cmake|distributions|explore|install|play|serve)$" EXCLUDE)
+  REGEX "/sim/(app|cmake|distributions|explore|init|install|play|rerun|serve)$" EXCLUDE)
 
 # ---- ./dev package -------------------------------------------------------------------------------
 set(CPACK_GENERATOR DEB)

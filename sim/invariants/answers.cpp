@@ -1,12 +1,12 @@
 #include "sim/invariants/answers.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <span>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -15,7 +15,7 @@ namespace {
 
 bool shows(const Operation& read, const Value& value) {
   if (read.result != ResultKind::value) return false;
-  return read.value == value || std::ranges::find(read.others, value) != read.others.end();
+  return read.value == value || algo::find(read.others, value) != read.others.end();
 }
 
 // ---- Values that are written whole -----------------------------------------------------------
@@ -30,7 +30,7 @@ void add_writer(const Value& value, const Operation& read, const World& world, A
   }
   if (const KeyHistory* const history = world.history_of(read.key)) {
     const auto& writes = history->writes;
-    const auto write = std::find_if(writes.begin(), writes.end(), wrote_it);
+    const auto write = algo::find_if(writes, wrote_it);
     if (write != writes.end()) {
       out.observed.push_back(write->id);
       out.wrong = quoted(value) + " was written by " + to_name(write->id);
@@ -64,7 +64,7 @@ Answer of_values(const Operation& read, const World& world) {
 
 // The elements that these changes added, as a set is read.
 Value elements_of(std::span<const RequestId> changes, const World& world) {
-  std::set<Value> elements;
+  TreeSet<Value> elements;
   for (const RequestId id : changes) {
     const Operation& change = *world.find_write(id);
     if (change.kind == OperationKind::add) elements.insert(change.value);
@@ -82,7 +82,7 @@ bool comes_to_set(const Operation& read, const World& world) {
 // An increment is named with all that its client had counted before; of these, some without an
 // acknowledgement may never have been sent.
 bool comes_to_sum(const Operation& read, const KeyHistory& history) {
-  std::map<ClientId, std::uint64_t> last;
+  TreeMap<ClientId, std::uint64_t> last;
   for (const RequestId id : read.observed) last[id.client] = std::max(last[id.client], id.n);
   std::int64_t least = 0;
   std::int64_t most = 0;

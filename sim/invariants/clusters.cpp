@@ -1,6 +1,6 @@
 #include "sim/invariants/clusters.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 
 namespace rejoin::sim {
 
@@ -14,7 +14,7 @@ void Clusters::absorb(MonotonicTime at, NodeId node, const Fact& fact) {
     births_.push_back({founded->cluster, node, at, founded->is_forced});
     assign(node, founded->cluster);
     const bool is_extinct =
-        followed_.is_none() || std::ranges::count(nodes_, followed_, &NodeState::cluster) == 0;
+        followed_.is_none() || algo::count(nodes_, followed_, &NodeState::cluster) == 0;
     if (!founded->is_forced && !is_extinct) return;
     followed_ = founded->cluster;
     ++successions_;
@@ -29,7 +29,7 @@ void Clusters::absorb(MonotonicTime at, NodeId node, const Fact& fact) {
 }
 
 const Clusters::Birth* Clusters::birth_of(ClusterId cluster) const {
-  const auto at = std::ranges::find(births_, cluster, &Birth::cluster);
+  const auto at = algo::find(births_, cluster, &Birth::cluster);
   return at == births_.end() ? nullptr : &*at;
 }
 

@@ -1,7 +1,6 @@
 #include "sim/invariants/deletes.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -36,7 +35,7 @@ bool lags_behind_delete(const World& world, const Operation& read, const Operati
     return write != nullptr && write->returned && write->served_by != replica &&
            write->invoked > remove.returned;
   };
-  return std::ranges::none_of(*world.node(replica).records.find(partition.value), follows_delete);
+  return algo::none_of(*world.node(replica).records.find(partition.value), follows_delete);
 }
 
 }  // namespace rejoin::sim

@@ -1,7 +1,6 @@
 #include "sim/invariants/evidence.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/text/value_excerpt.hpp"
@@ -139,7 +138,7 @@ Evidence& Evidence::in_group(GroupId group) {
 
 EvidenceLines Evidence::lines(int time_digits) const {
   EvidenceLines out = lines_;
-  std::ranges::stable_sort(out, {}, &EvidenceItem::at);
+  algo::stable_sort(out, {}, &EvidenceItem::at);
   for (EvidenceItem& item : out) item.time = history::seconds_text(item.at, time_digits);
   return out;
 }

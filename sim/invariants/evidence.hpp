@@ -7,7 +7,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,6 +16,7 @@
 #include "model/ids.hpp"
 #include "model/listing.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/world.hpp"
 
@@ -69,10 +69,10 @@ class Details {
   // `read` (the request id), `result`, and where they exist `value` and `observed` (the writes).
   Details& read(const Operation& read);
 
-  [[nodiscard]] std::map<std::string, std::string> take() { return std::move(fields_); }
+  [[nodiscard]] TreeMap<std::string, std::string> take() { return std::move(fields_); }
 
  private:
-  std::map<std::string, std::string> fields_;
+  TreeMap<std::string, std::string> fields_;
 };
 
 // Whether the operation is a read that returned a value or NOT FOUND.

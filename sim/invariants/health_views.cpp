@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/node_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
@@ -81,7 +82,7 @@ std::vector<ParamSpec> ViewsSettle::params() {
 std::vector<NodeId> ViewsSettle::checked_observers(const World& world) const {
   std::vector<NodeId> out = views_.observers(world);
   if (!world.voters().has_majority([&world](NodeId id) { return world.node(id).up; }))
-    std::erase_if(out, [&](NodeId id) { return world.node(id).applied < world.members_index(); });
+    algo::erase_if(out, [&](NodeId id) { return world.node(id).applied < world.members_index(); });
   return out;
 }
 

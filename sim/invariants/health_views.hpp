@@ -7,10 +7,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim {
@@ -26,7 +26,7 @@ class HealthViews {
     std::uint64_t version = 0;
     MonotonicTime since{};
   };
-  using View = std::map<NodeId, Entry>;  // of the members that are not alive in it
+  using View = TreeMap<NodeId, Entry>;  // of the members that are not alive in it
   struct Change {
     NodeId target;
     Entry before;
@@ -48,7 +48,7 @@ class HealthViews {
  private:
   bool is_used_ = false;
   bool is_distributed_ = false;
-  std::map<NodeId, View> views_;
+  TreeMap<NodeId, View> views_;
   View empty_;
 };
 

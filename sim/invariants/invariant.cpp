@@ -1,10 +1,12 @@
 #include "sim/invariants/invariant.hpp"
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 bool Aftermath::is_requested(std::string_view invariant) const {
-  return schedule == nullptr || std::ranges::count(schedule->check, invariant) != 0 ||
-         std::ranges::count(schedule->expect.violates, invariant) != 0;
+  return schedule == nullptr || algo::count(schedule->check, invariant) != 0 ||
+         algo::count(schedule->expect.violates, invariant) != 0;
 }
 
 void Invariant::finish(const World& world, FactTime end, const Excuse* excuse) {

@@ -16,10 +16,8 @@
 #include <array>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,6 +28,7 @@
 #include "model/registry.hpp"
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/excuses.hpp"
 #include "sim/invariants/probes.hpp"
@@ -74,7 +73,7 @@ struct Finding {
   // The way in which the invariant broke, in lower case with hyphens. Failures are grouped, shrunk
   // and saved by it, so it must never change. Default: kCodeUnspecified.
   std::string code{};
-  std::map<std::string, std::string> fields{};  // see Details in evidence.hpp
+  TreeMap<std::string, std::string> fields{};  // see Details in evidence.hpp
   Diagram diagram{};
   std::string premise{};
   std::string role{};  // if the node has been through more since then
@@ -155,7 +154,7 @@ class Invariant {
   // Of one that never judged: what the run lacked, as a clause (`no leader lost a majority`).
   [[nodiscard]] virtual std::string why_vacuous() const { return {}; }
   // What some run of a search has to reach, and how often this one did: see is_search_goal.
-  [[nodiscard]] virtual std::map<std::string, std::uint64_t> search_goals() const { return {}; }
+  [[nodiscard]] virtual TreeMap<std::string, std::uint64_t> search_goals() const { return {}; }
   // Whether only a leader can bring about what at_end checks. Its violations are then excused if
   // the voters have lost their majority for good.
   [[nodiscard]] virtual bool needs_leader() const { return false; }
@@ -171,7 +170,7 @@ class Invariant {
   // Calls at_end. With an excuse, nothing that it checks or finds counts.
   void finish(const World& world, FactTime end, const Excuse* excuse);
   [[nodiscard]] const std::vector<Violation>& excused() const { return excused_; }
-  [[nodiscard]] const std::map<std::string_view, std::uint64_t>& excuses_used() const {
+  [[nodiscard]] const TreeMap<std::string_view, std::uint64_t>& excuses_used() const {
     return excuses_used_;
   }
   // Those that count. `invariant` is left empty: the name is the registry's.
@@ -234,9 +233,9 @@ class Invariant {
   std::uint64_t suppressed_ = 0;
   std::vector<Violation> violations_;
   std::size_t noted_ = 0;
-  std::array<std::set<std::pair<NodeId, Key>>, 3> reported_;  // real, at non-owners, excused
+  std::array<TreeSet<std::pair<NodeId, Key>>, 3> reported_;  // real, at non-owners, excused
   std::vector<Violation> excused_;
-  std::map<std::string_view, std::uint64_t> excuses_used_;
+  TreeMap<std::string_view, std::uint64_t> excuses_used_;
   Violation rest_;
   Arbiter arbiter_;
   std::optional<std::uint64_t> final_event_;  // during at_end

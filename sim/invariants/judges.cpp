@@ -4,7 +4,9 @@
 #include <span>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/answers.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/reads/copies.hpp"
@@ -12,10 +14,10 @@
 namespace rejoin::sim {
 
 Judges::Judges(const ClusterShape& shape, const std::vector<std::string>& invariants,
-               const std::map<std::string, Params>& params,
+               const TreeMap<std::string, Params>& params,
                const std::vector<WorkloadUse>& workloads)
     : world_(shape) {
-  std::map<std::string_view, const InvariantSpec*> chosen;
+  TreeMap<std::string_view, const InvariantSpec*> chosen;
   for (const std::string& name : invariants) {
     const InvariantSpec* spec = Invariants::find(name);
     CHECK_THAT(spec != nullptr);
@@ -77,11 +79,11 @@ std::optional<Fact> Judges::corrected(const Fact& told) const {
     return operation.result == ResultKind::value && world_.is_delete(id);
   };
   if (!answer && invoked.value_or(operation.invoked) == operation.invoked &&
-      std::ranges::none_of(operation.observed, is_hidden))
+      algo::none_of(operation.observed, is_hidden))
     return std::nullopt;
   fact::OperationReturned out = *returned;
   if (answer) out.operation.observed = std::move(answer->observed);
-  std::erase_if(out.operation.observed, is_hidden);
+  algo::erase_if(out.operation.observed, is_hidden);
   if (invoked) out.operation.invoked = *invoked;
   return out;
 }
@@ -215,7 +217,7 @@ std::vector<Violation> Judges::violations() const {
     }
     for (std::size_t i = first; i < all.size(); ++i) all[i].invariant = judge.name;
   }
-  std::ranges::stable_sort(all, {}, [](const Violation& each) {
+  algo::stable_sort(all, {}, [](const Violation& each) {
     return std::pair(each.fields.contains(kFieldOwner), each.event);
   });
   return all;
@@ -227,20 +229,20 @@ std::vector<Violation> Judges::excused() const {
     for (const Violation& each : judge.invariant->excused())
       all.emplace_back(each).invariant = judge.name;
   }
-  std::ranges::stable_sort(all, {}, &Violation::event);
+  algo::stable_sort(all, {}, &Violation::event);
   return all;
 }
 
-std::map<std::string_view, std::uint64_t> Judges::excuses_used() const {
-  std::map<std::string_view, std::uint64_t> out;
+TreeMap<std::string_view, std::uint64_t> Judges::excuses_used() const {
+  TreeMap<std::string_view, std::uint64_t> out;
   for (const Judge& judge : judges_) {
     for (const auto& [code, count] : judge.invariant->excuses_used()) out[code] += count;
   }
   return out;
 }
 
-std::map<std::string, std::uint64_t> Judges::judged() const {
-  std::map<std::string, std::uint64_t> out;
+TreeMap<std::string, std::uint64_t> Judges::judged() const {
+  TreeMap<std::string, std::uint64_t> out;
   for (const Judge& judge : judges_) {
     out[judge.name] += judge.invariant->judged();
     out.merge(judge.invariant->search_goals());
@@ -252,9 +254,9 @@ std::map<std::string, std::uint64_t> Judges::judged() const {
   return out;
 }
 
-std::map<std::string, std::string> Judges::unjudged() const {
-  std::map<std::string, std::string> out;
-  const std::map<std::string, std::uint64_t> counts = judged();
+TreeMap<std::string, std::string> Judges::unjudged() const {
+  TreeMap<std::string, std::string> out;
+  const TreeMap<std::string, std::uint64_t> counts = judged();
   for (const Judge& judge : judges_) {
     if (judge.invariant->judged() != 0 || counts.at(judge.name) != 0) continue;
     std::string lost = judge.invariant->needs_leader() ? world_.voters().lost_majority() : "";
@@ -271,8 +273,8 @@ std::map<std::string, std::string> Judges::unjudged() const {
   return out;
 }
 
-std::map<std::string, std::uint64_t> Judges::bounds_ns() const {
-  std::map<std::string, std::uint64_t> out;
+TreeMap<std::string, std::uint64_t> Judges::bounds_ns() const {
+  TreeMap<std::string, std::uint64_t> out;
   for (const Judge& judge : judges_) {
     if (const std::optional<Duration> bound = judge.invariant->derived_bound())
       out[judge.name] = static_cast<std::uint64_t>(bound->count());

@@ -15,7 +15,6 @@
 #include <array>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +23,7 @@
 
 #include "model/facts.hpp"
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/workload_checker.hpp"
 #include "sim/invariants/world.hpp"
@@ -35,7 +35,7 @@ class Judges {
   // `invariants`: registered names, as users write them; one named twice judges once. `params`: by
   // registered name, complete; who is not there has the defaults.
   Judges(const ClusterShape& shape, const std::vector<std::string>& invariants,
-         const std::map<std::string, Params>& params = {},
+         const TreeMap<std::string, Params>& params = {},
          const std::vector<WorkloadUse>& workloads = {});
 
   // Returns the fact as it was judged: `told`, or one that lasts until the next operation returns.
@@ -69,15 +69,15 @@ class Judges {
   // Of an invariant that found more than kViolationsMax, the last one says how many more.
   [[nodiscard]] std::vector<Violation> violations() const;
   [[nodiscard]] std::vector<Violation> excused() const;
-  [[nodiscard]] std::map<std::string_view, std::uint64_t> excuses_used() const;
+  [[nodiscard]] TreeMap<std::string_view, std::uint64_t> excuses_used() const;
   // How often each chosen invariant judged, by registered name.
-  [[nodiscard]] std::map<std::string, std::uint64_t> judged() const;
+  [[nodiscard]] TreeMap<std::string, std::uint64_t> judged() const;
   // What the run lacked for each that never judged, by registered name.
-  [[nodiscard]] std::map<std::string, std::string> unjudged() const;
+  [[nodiscard]] TreeMap<std::string, std::string> unjudged() const;
   // The invariants that ran out of their budget, and found no violation.
   [[nodiscard]] VerdictScope::Gaps undecided() const;
   // Each Invariant::derived_bound, by registered name.
-  [[nodiscard]] std::map<std::string, std::uint64_t> bounds_ns() const;
+  [[nodiscard]] TreeMap<std::string, std::uint64_t> bounds_ns() const;
 
   [[nodiscard]] const std::vector<const WorkloadChecker*>& workloads() const { return workloads_; }
 

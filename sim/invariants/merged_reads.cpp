@@ -1,8 +1,7 @@
 #include "sim/invariants/merged_reads.hpp"
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/workload.hpp"
 
 namespace rejoin::sim {
@@ -66,16 +65,16 @@ std::vector<Violation> MergedReads::check(const std::vector<Entry>& entries,
 void MergedReads::at_end(const World& world, MonotonicTime /*at*/, std::uint64_t /*event*/) {
   for (auto& [key, entries] : keys_) {
     const auto is_update = [this](const Entry& each) { return each.operation.kind == update_; };
-    if (std::ranges::none_of(entries, is_update)) continue;
+    if (algo::none_of(entries, is_update)) continue;
     // An update that reads first is reported later than it began.
-    std::ranges::stable_sort(entries, {}, &Entry::invoked);
-    std::set<std::optional<Consistency>> levels;
+    algo::stable_sort(entries, {}, &Entry::invoked);
+    TreeSet<std::optional<Consistency>> levels;
     for (const Entry& each : entries) {
       if (is_answered_read(each.operation)) levels.insert(level_of(each.operation));
     }
     for (const std::optional<Consistency> level : levels) {
       for (Violation& found : check(entries, level, world)) {
-        const Entry& read = *std::ranges::find_if(entries, [&found](const Entry& each) {
+        const Entry& read = *algo::find_if(entries, [&found](const Entry& each) {
           return to_name(each.operation.id) == found.fields.at("read");
         });
         report(found.at, read.event,

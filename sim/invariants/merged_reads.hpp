@@ -5,12 +5,12 @@
 // update that they are allowed to miss is passed on with an unknown outcome.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/plain_history.hpp"
 
@@ -43,8 +43,8 @@ class MergedReads : public Invariant {
   std::string_view model_;
   OperationKind update_;
   std::string step_;
-  std::map<Key, std::vector<Entry>> keys_;
-  std::map<RequestId, std::size_t> open_;  // positions among the entries of their keys
+  TreeMap<Key, std::vector<Entry>> keys_;
+  TreeMap<RequestId, std::size_t> open_;  // positions among the entries of their keys
 };
 
 }  // namespace rejoin::sim

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
@@ -31,7 +32,7 @@ inline constexpr std::array<std::string_view, 8> kProbeKeys = {
     "key-900005", "key-900006", "key-900007", "key-900008"};
 
 [[nodiscard]] inline bool is_probe_key(std::string_view key) {
-  return std::ranges::count(kProbeKeys, key) != 0;
+  return algo::count(kProbeKeys, key) != 0;
 }
 
 // An index means the same host in every probe of a run. Later probes may have more hosts.

@@ -10,7 +10,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,6 +17,7 @@
 #include "model/facts.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim {
@@ -85,14 +85,14 @@ class RaftShadow {
 
   void absorb(const FactEvent& event);
 
-  [[nodiscard]] const std::map<Id, ShadowServer>& servers() const { return servers_; }
+  [[nodiscard]] const TreeMap<Id, ShadowServer>& servers() const { return servers_; }
   [[nodiscard]] const ShadowServer* find(GroupId group, NodeId node) const;
 
  private:
   void absorb_process(const FactEvent& event);
   void show_term(ShadowServer& server, Term term);
 
-  std::map<Id, ShadowServer> servers_;
+  TreeMap<Id, ShadowServer> servers_;
 };
 
 }  // namespace rejoin::sim

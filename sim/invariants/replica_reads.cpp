@@ -1,6 +1,7 @@
 #include "sim/invariants/replica_reads.hpp"
 
 #include <algorithm>
+#include "model/tree_map.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/reads/comparison.hpp"
@@ -59,7 +60,7 @@ std::string symptom_of(const Operation& read, const World& world) {
 }
 
 struct Differences {
-  std::map<std::string, std::vector<const Operation*>> by_code;
+  TreeMap<std::string, std::vector<const Operation*>> by_code;
   WrongCopies tally;
 
   void add(const Operation& read, const World& world) {
@@ -142,8 +143,8 @@ void ReplicaInvariant::check_reads_agree(const World& world, FactTime now) {
         "scenario has no `cluster.replication`");
   }
   leave_undecided(obstacle_to_comparing(all, world));
-  std::map<NodeId, replica_reads::Differences> wrong;
-  std::map<std::pair<std::string, NodeId>, replica_reads::Defects> defects;
+  TreeMap<NodeId, replica_reads::Differences> wrong;
+  TreeMap<std::pair<std::string, NodeId>, replica_reads::Defects> defects;
   for (const auto& [key, reads] : all.by_key) {
     const KeyState state = state_of_key(key, reads, all.census, world);
     if (state.is_compared) count_judgement();

@@ -1,6 +1,6 @@
 #include "sim/invariants/session_shadow.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -43,11 +43,10 @@ void SessionShadow::add(std::vector<SessionVersion>& versions, const SessionVers
     return by.server == other.server &&
            (by.version == other.version || world.older(other.version, by.version));
   };
-  if (std::any_of(versions.begin(), versions.end(),
-                  [&](const SessionVersion& each) { return covered(each, added); })) {
+  if (algo::any_of(versions, [&](const SessionVersion& each) { return covered(each, added); })) {
     return;
   }
-  std::erase_if(versions, [&](const SessionVersion& each) { return covered(added, each); });
+  algo::erase_if(versions, [&](const SessionVersion& each) { return covered(added, each); });
   versions.push_back(added);
 }
 
@@ -67,15 +66,14 @@ bool obliged_by(const Operation& read, const SessionVersion& version) {
 
 bool misses(const Operation& read, RequestId version, const World& world) {
   if (!read.observed.empty()) {
-    return std::all_of(read.observed.begin(), read.observed.end(),
-                       [&](RequestId seen) { return world.older(seen, version); });
+    return algo::all_of(read.observed, [&](RequestId seen) { return world.older(seen, version); });
   }
   const Operation* write = world.find_write(version);
   if (read.result != ResultKind::not_found || write == nullptr) return false;
   if (write->kind != OperationKind::write) return false;
   const KeyHistory& history = world.keys().at(read.key);
-  return std::all_of(history.deletes.begin(), history.deletes.end(),
-                     [&](std::size_t d) { return world.older(history.writes[d].id, version); });
+  return algo::all_of(history.deletes,
+                      [&](std::size_t d) { return world.older(history.writes[d].id, version); });
 }
 
 }  // namespace rejoin::sim

@@ -13,13 +13,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <tuple>
 #include <vector>
 
 #include "model/facts.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/world.hpp"
 
@@ -58,8 +58,8 @@ class SessionShadow {
   static void add(std::vector<SessionVersion>& versions, const SessionVersion& added,
                   const World& world);
 
-  std::map<SessionKey, Versions> sessions_;
-  std::map<RequestId, Versions> before_;  // by operation
+  TreeMap<SessionKey, Versions> sessions_;
+  TreeMap<RequestId, Versions> before_;  // by operation
 };
 
 // Whether an answer to this read has to show the version: any answer through a coordinator, that

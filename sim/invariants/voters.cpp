@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -44,7 +45,7 @@ void Voters::apply(const fact::EntryApplied& applied) {
 }
 
 void Voters::lose(NodeId node) {
-  if (configurations_.empty() && std::ranges::count(wiped_early_, node) == 0) {
+  if (configurations_.empty() && algo::count(wiped_early_, node) == 0) {
     wiped_early_.push_back(node);
   }
   for (const Configuration& configuration : configurations_) {
@@ -55,12 +56,12 @@ void Voters::lose(NodeId node) {
 }
 
 bool Voters::is_lost(const fact::RaftServer& server) const {
-  return std::ranges::find(lost_, server) != lost_.end();
+  return algo::find(lost_, server) != lost_.end();
 }
 
 const Voters::Configuration* Voters::lacking(const std::function<bool(NodeId)>& is_among) const {
   for (const Configuration& configuration : configurations_) {
-    const auto left = std::ranges::count_if(configuration.voters, [&](const auto& server) {
+    const auto left = algo::count_if(configuration.voters, [&](const auto& server) {
       return is_among(server.node) && !is_lost(server);
     });
     if (2 * left <= std::ssize(configuration.voters)) return &configuration;
@@ -69,7 +70,7 @@ const Voters::Configuration* Voters::lacking(const std::function<bool(NodeId)>& 
 }
 
 bool Voters::is_alone(NodeId node) const {
-  return std::ranges::any_of(configurations_, [node](const Configuration& each) {
+  return algo::any_of(configurations_, [node](const Configuration& each) {
     return each.voters.size() == 1 && each.voters.front().node == node;
   });
 }

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/history/transport.hpp"
 
 namespace rejoin::sim {
@@ -72,7 +73,7 @@ std::vector<WorkloadUse> workloads_of(const Schedule& schedule) {
   for (const Step& step : schedule.timeline) {
     const auto* const action = std::get_if<action::Workload>(&step.action);
     const auto* const found = action == nullptr ? nullptr : history::Workloads::find(action->model);
-    if (found == nullptr || std::ranges::count(out, found, &WorkloadUse::workload) != 0) continue;
+    if (found == nullptr || algo::count(out, found, &WorkloadUse::workload) != 0) continue;
     out.push_back({.workload = found, .params = action->model_params});
   }
   return out;

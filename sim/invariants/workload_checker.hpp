@@ -4,13 +4,13 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/workload.hpp"
 #include "sim/invariants/invariant.hpp"
 
@@ -37,7 +37,7 @@ class WorkloadChecker final : public Invariant {
  private:
   WorkloadUse use_;
   history::History history_{.place = history::History::Place::request, .who = "client"};
-  std::map<RequestId, std::size_t> open_;
+  TreeMap<RequestId, std::size_t> open_;
   std::uint64_t moment_ = 0;
   std::optional<history::Misfit> malformed_;  // the first answer that could not be decoded
   history::Report result_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 namespace {
 
@@ -86,8 +88,8 @@ void Clock::begin(MonotonicTime now, EffectId effect, const ClockTrouble& troubl
 }
 
 bool Clock::end(MonotonicTime now, EffectId effect) {
-  const auto at = std::find_if(active_.begin(), active_.end(),
-                               [effect](const Active& active) { return active.id == effect; });
+  const auto at =
+      algo::find_if(active_, [effect](const Active& active) { return active.id == effect; });
   if (at == active_.end()) return false;
   wall_offset_ = saturated(Int128(wall_offset_) - at->trouble.wall_offset.count());
   active_.erase(at);

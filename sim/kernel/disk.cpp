@@ -7,6 +7,7 @@
 #include "model/hash.hpp"
 #include "model/math.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 namespace {
@@ -350,8 +351,8 @@ std::string_view Disk::contents_of(std::string_view file) const {
   return {reinterpret_cast<const char*>(content.data()), content.size()};
 }
 
-std::map<std::string, Bytes> Disk::durable_files() const {
-  std::map<std::string, Bytes> out;
+TreeMap<std::string, Bytes> Disk::durable_files() const {
+  TreeMap<std::string, Bytes> out;
   for (const auto& [name, index] : names_) {
     const Generation& durable = files_[index].generations.front();
     if (!durable.exists_durably) continue;

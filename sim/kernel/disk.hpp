@@ -41,9 +41,7 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -51,6 +49,7 @@
 
 #include "model/env.hpp"
 #include "model/options.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/effect_counts.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/kernel/resident.hpp"
@@ -142,7 +141,7 @@ class Disk {
   // Since the last call.
   [[nodiscard]] std::vector<fact::DiskHarmed> take_harm() { return std::exchange(harm_, {}); }
   // The files that are damaged, or that lack synced bytes in durable_files().
-  [[nodiscard]] std::set<std::string> unfaithful_files() const;
+  [[nodiscard]] TreeSet<std::string> unfaithful_files() const;
 
   // ---- For a machine with its own file system (disk_images.cpp) ----
   void note_loss(fact::DiskHarmed loss) { harm_.push_back(std::move(loss)); }
@@ -202,7 +201,7 @@ class Disk {
   // Counts a program's read of a file, although the page cache serves it.
   void count_read(std::uint64_t bytes) { bytes_read_ += bytes; }
   // What a machine that lost power now would find at least: durable files and their bytes.
-  [[nodiscard]] std::map<std::string, Bytes> durable_files() const;
+  [[nodiscard]] TreeMap<std::string, Bytes> durable_files() const;
 
   // The same as a running process would read them. These two change nothing.
   [[nodiscard]] std::vector<std::string> file_names() const;
@@ -358,7 +357,7 @@ class Disk {
   Address host_;
   EffectCounts& counts_;
   bool has_sized_values_;
-  std::map<std::string, std::uint32_t, std::less<>> names_;
+  TreeMap<std::string, std::uint32_t> names_;
   std::vector<File> files_;
   std::uint32_t last_opened_ = 0;
   std::vector<Trouble> troubles_;
@@ -366,12 +365,12 @@ class Disk {
   std::uint64_t syncs_ = 0;
   std::uint64_t requests_ = 0;
   std::optional<std::uint64_t> used_by_file_system_;
-  std::map<std::string, std::string> paths_;
-  std::map<std::string, std::set<std::uint64_t>> damage_;  // offsets, by path
-  std::set<std::string> damaged_;
+  TreeMap<std::string, std::string> paths_;
+  TreeMap<std::string, TreeSet<std::uint64_t>> damage_;  // offsets, by path
+  TreeSet<std::string> damaged_;
   bool has_shown_damage_ = false;
   std::vector<fact::DiskHarmed> harm_;
-  std::set<std::string> harmed_;  // until they are replaced
+  TreeSet<std::string> harmed_;  // until they are replaced
   std::uint64_t reads_now_ = 0;
   std::uint64_t bytes_written_ = 0;
   std::uint64_t bytes_read_ = 0;

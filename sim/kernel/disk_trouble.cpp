@@ -1,12 +1,13 @@
 // What is wrong with a disk: what becomes of operations under it, and damage of what is durable.
 #include <algorithm>
 #include <limits>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/disk.hpp"
 
 namespace rejoin::sim {
@@ -37,23 +38,23 @@ void Disk::trouble(EffectId id, DiskTrouble what, std::uint64_t key) {
 }
 
 bool Disk::is_slowed_by(EffectId id) const {
-  return std::ranges::any_of(troubles_, [id](const Trouble& trouble) {
+  return algo::any_of(troubles_, [id](const Trouble& trouble) {
     return trouble.id == id && (trouble.what.slower > 1 || trouble.what.extra.max != 0ns);
   });
 }
 
 bool Disk::end(EffectId id) {
-  return std::erase_if(troubles_, [id](const Trouble& trouble) { return trouble.id == id; }) != 0;
+  return algo::erase_if(troubles_, [id](const Trouble& trouble) { return trouble.id == id; }) != 0;
 }
 
 void Disk::retime(MonotonicTime now, std::vector<Scheduled>& completions) {
-  std::map<std::uint64_t, std::pair<std::uint32_t, Pending*>> in_order;  // of requests
+  TreeMap<std::uint64_t, std::pair<std::uint32_t, Pending*>> in_order;  // of requests
   for (std::uint32_t index = 0; index < files_.size(); ++index) {
     File& file = files_[index];
     for (Pending& pending : file.pending) in_order[pending.timing.number] = {index, &pending};
     if (!file.pending.empty()) file.last_done = now - 1ns;
   }
-  std::map<std::pair<std::uint64_t, MonotonicTime>, MonotonicTime> moved;  // by file and old time
+  TreeMap<std::pair<std::uint64_t, MonotonicTime>, MonotonicTime> moved;  // by file and old time
   busy_until_ = now;
   MonotonicTime last_done = now;
   for (const auto& [number, operation] : in_order) {
@@ -108,7 +109,7 @@ Disk::Slowness Disk::slowness(const File& file, const Pending& pending, bool cou
 }
 
 bool Disk::tears(const File& file) const {
-  return std::any_of(troubles_.begin(), troubles_.end(), [&](const Trouble& trouble) {
+  return algo::any_of(troubles_, [&](const Trouble& trouble) {
     return trouble.what.torn_sectors && trouble.concerns(file);
   });
 }
@@ -377,8 +378,8 @@ void Disk::note(Harm harm, const std::string& file) {
   harm_.push_back({harm, file});
 }
 
-std::set<std::string> Disk::unfaithful_files() const {
-  std::set<std::string> out = harmed_;
+TreeSet<std::string> Disk::unfaithful_files() const {
+  TreeSet<std::string> out = harmed_;
   for (const File& file : files_) {
     const Generation& first = file.generations.front();
     if (file.current != 0 || !first.holes.empty() || first.durable < first.promised)
@@ -392,7 +393,7 @@ std::vector<DurableWrite> Disk::rot(std::string_view file_contains, std::uint32_
   const std::vector<File*> files = durable_matches(file_contains);
   std::uint64_t total = 0;
   for (const File* file : files) total += file->generations.front().durable * 8;
-  std::set<std::uint64_t> chosen;
+  TreeSet<std::uint64_t> chosen;
   for (std::uint64_t n = 0; n < std::min<std::uint64_t>(bits, total); ++n) {
     std::uint64_t bit = below(draw({.seed = seed_,
                                     .domain = Domain::fault,

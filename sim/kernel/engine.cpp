@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/random.hpp"
 #include "sim/kernel/traffic_log.hpp"
@@ -54,7 +55,7 @@ void Engine::retime(const std::function<std::optional<std::uint64_t>(const Event
     const auto subject = is_event ? subject_of(records[entry.slot]) : std::nullopt;
     subject ? (void)chosen.emplace_back(*subject, entry) : queue.push(entry);
   }
-  std::stable_sort(chosen.begin(), chosen.end());
+  algo::stable_sort(chosen);
   std::vector<Scheduled> times;
   for (const auto& [subject, entry] : chosen) {
     times.push_back({.subject = subject, .at = MonotonicTime(Duration(entry.at_ns))});
@@ -288,7 +289,7 @@ void Engine::requeue_timers(TimerTable& table, Address host,
     const TimerRecord& record = timers[slot];
     if (record.armed && record.queued_sequence != 0) pending.emplace_back(record.sequence, slot);
   });
-  std::stable_sort(pending.begin(), pending.end());
+  algo::stable_sort(pending);
   for (const auto& [armed_as, slot] : pending) {
     const MonotonicTime shown = timers[slot].shown;
     arm(table, host, timers[slot].id, {.due = due(shown), .shown = shown});

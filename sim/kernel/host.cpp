@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/math.hpp"
 #include "model/random.hpp"
@@ -262,7 +263,7 @@ void Host::wipe() {
 
 void Host::restore() {
   if (backup_at_start_.empty()) return;
-  const auto backup = std::ranges::find(backups_, backup_at_start_, &Backup::name);
+  const auto backup = algo::find(backups_, backup_at_start_, &Backup::name);
   CHECK_THAT(backup != backups_.end());
   disk_.wipe();
   for (const auto& [name, content] : backup->files) disk_.provision(name, content);
@@ -338,7 +339,7 @@ bool Host::end(EffectId id) {
     serve_next();
     return true;
   }
-  if (std::erase_if(loads_, [id](const auto& load) { return load.first == id; }) != 0) {
+  if (algo::erase_if(loads_, [id](const auto& load) { return load.first == id; }) != 0) {
     is_queue_from_fault_ = !waiting_.empty();
     retime_service();
     return true;
@@ -552,7 +553,7 @@ void Host::handle_start(const EventRecord& record) {
   if (resident_ != nullptr && (changes_disk || spec_.diskless)) {
     power_off(true);
     engine_.drop_timers(timers_);
-    std::erase_if(waiting_, [](const EventRecord& each) { return each.kind == EventKind::io; });
+    algo::erase_if(waiting_, [](const EventRecord& each) { return each.kind == EventKind::io; });
     (void)fold(disk_.crash(CrashScope::machine));
   }
   if (resident_ == nullptr) ++life_;

@@ -15,13 +15,13 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/kernel/clock.hpp"
 #include "sim/kernel/disk.hpp"
 #include "sim/kernel/engine.hpp"
@@ -40,8 +40,8 @@ class Host final : public Env, public Observer, public Hardware {
  public:
   struct Backup {
     std::string name;
-    std::map<std::string, Bytes> files;
-    std::set<std::string> damaged;
+    TreeMap<std::string, Bytes> files;
+    TreeSet<std::string> damaged;
   };
 
   // A twin is a second machine with the id of another one's node.
@@ -267,8 +267,8 @@ class Host final : public Env, public Observer, public Hardware {
   std::string backup_at_start_;
   bool is_spare_ = true;
   Installed installed_;
-  bool doomed_ = false;                                  // a stop waits
-  std::map<std::uint64_t, std::uint64_t> replacements_;  // by the hash of a name, only if traced
+  bool doomed_ = false;                                 // a stop waits
+  TreeMap<std::uint64_t, std::uint64_t> replacements_;  // by the hash of a name, only if traced
 };
 
 }  // namespace rejoin::sim

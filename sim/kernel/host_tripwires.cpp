@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/kernel/host.hpp"
 
 namespace rejoin::sim {
@@ -43,15 +44,14 @@ void Host::set_tripwire(EffectId id, const Tripwire& tripwire) {
 }
 
 bool Host::end_tripwire(EffectId id) {
-  if (std::erase_if(wires_->armed, [id](const Wire& wire) { return wire.id == id; }) != 0) {
+  if (algo::erase_if(wires_->armed, [id](const Wire& wire) { return wire.id == id; }) != 0) {
     return true;
   }
   if (wires_->crashed_by == id && wires_->restart == start_pending_) {
     start_pending_ = 0;
     return schedule_start({});
   }
-  const auto held = std::find_if(wires_->held.begin(), wires_->held.end(),
-                                 [id](const Held& each) { return each.by == id; });
+  const auto held = algo::find_if(wires_->held, [id](const Held& each) { return each.by == id; });
   if (held == wires_->held.end()) return false;
   held->overtakers_left = 0;
   look_at_held(engine_.now);
@@ -69,7 +69,7 @@ std::optional<Host::Wire> Host::cross(Crossing crossing) {
   }
   if (struck) {
     engine_.effect_counts.add(struck->id);
-    std::erase_if(wires_->armed, [](const Wire& wire) { return wire.tripwire.nth == 0; });
+    algo::erase_if(wires_->armed, [](const Wire& wire) { return wire.tripwire.nth == 0; });
   }
   if (engine_.trace != nullptr) {
     crossing.node = twin_ ? NodeId{} : spec_.node;

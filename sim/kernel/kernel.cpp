@@ -4,9 +4,11 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/operator.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/disk.hpp"
 #include "sim/kernel/engine.hpp"
 #include "sim/kernel/host.hpp"
@@ -257,7 +259,7 @@ void Kernel::retire(Address host) {
 }
 
 bool Kernel::has_pending_start() const {
-  return std::ranges::any_of(impl_->hosts, &Host::is_starting);
+  return algo::any_of(impl_->hosts, &Host::is_starting);
 }
 
 bool Kernel::is_spare(Address host) const {
@@ -332,8 +334,8 @@ Address Kernel::twin(Address host, bool copy_disk, std::uint64_t key) {
   spec.name += "-twin";
   const Address address = spec.address;
   const std::optional<std::uint32_t> partitions = found->installed().partitions;
-  const std::map<std::string, Bytes> files =
-      copy_disk ? found->disk().durable_files() : std::map<std::string, Bytes>{};
+  const TreeMap<std::string, Bytes> files =
+      copy_disk ? found->disk().durable_files() : TreeMap<std::string, Bytes>{};
   impl_->take_address(address, static_cast<std::uint32_t>(impl_->hosts.size()), host);
   impl_->hosts.push_back(
       std::make_unique<Host>(impl_->engine, std::move(spec), impl_->stops, true));
@@ -399,8 +401,7 @@ std::uint64_t Kernel::corrupt_tail(Address host, std::string_view file_contains,
 bool Kernel::end(EffectId effect) {
   if (effect.is_none()) return false;
   if (impl_->engine.network.end(effect)) return true;
-  return std::any_of(impl_->hosts.begin(), impl_->hosts.end(),
-                     [effect](const auto& host) { return host->end(effect); });
+  return algo::any_of(impl_->hosts, [effect](const auto& host) { return host->end(effect); });
 }
 
 std::uint64_t Kernel::done_by(EffectId effect) const {
@@ -422,7 +423,7 @@ std::vector<Address> Kernel::twins_of(NodeId node) const {
   for (const Host* const twin : impl_->twins) {
     if (twin->spec().node == node) out.push_back(twin->spec().address);
   }
-  std::stable_sort(out.begin(), out.end());
+  algo::stable_sort(out);
   return out;
 }
 

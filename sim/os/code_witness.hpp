@@ -2,14 +2,15 @@
 // takes from the host. They are not part of the digest.
 #pragma once
 
-#include <map>
 #include <string>
 #include <utility>
+
+#include "model/tree_map.hpp"
 
 namespace rejoin::os {
 
 // Hashes in hexadecimal, by the path that the programs see.
-using CodeHashes = std::map<std::string, std::string>;
+using CodeHashes = TreeMap<std::string, std::string>;
 
 // While it exists, it hears from the runs of this thread. Of nested ones, only the innermost does.
 class CodeWitness {

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <string_view>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 #include "sim/os/descriptor.hpp"
 
@@ -74,8 +75,7 @@ class Parser {
       if (rest_.starts_with('#')) {
         take_until("\n");
       } else if (const auto done = statement(); !done) {
-        return tl::unexpected(std::to_string(std::ranges::count(before, '\n') + 1) + ": " +
-                              done.error());
+        return tl::unexpected(std::to_string(algo::count(before, '\n') + 1) + ": " + done.error());
       }
     }
     return variables_;
@@ -98,7 +98,7 @@ class Parser {
     const auto is_allowed = [](char c) {
       return is_name_char(c) || c == '.' || c == '[' || c == ']' || (c & 0x80) != 0;
     };
-    if (name.empty() || !std::ranges::all_of(name, is_allowed))
+    if (name.empty() || !algo::all_of(name, is_allowed))
       return tl::unexpected<std::string>(
           "expected NAME=value, with letters, digits, `_`, `.` or `-` in NAME");
     if (rest_.empty() || rest_.starts_with('\n')) {
@@ -115,7 +115,7 @@ class Parser {
   }
 
   void set(const std::string& name, const std::string& text) {
-    const auto old = std::ranges::find(variables_, name, &Variables::value_type::first);
+    const auto old = algo::find(variables_, name, &Variables::value_type::first);
     if (old == variables_.end()) {
       variables_.emplace_back(name, text);
     } else {

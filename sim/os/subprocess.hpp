@@ -4,7 +4,7 @@
 // 1. The destructor kills and reaps the child, unless it was detached.
 // 2. Only the process that started the child does so, not a fork that inherited the object.
 //
-// Not here: the traced processes of sim/linux. The determinism guard (sim/app/guard.hpp)
+// Not here: the traced processes of sim/servers/linux. The determinism guard (sim/app/guard.hpp)
 // forbids starting a child while an event is dispatched.
 #pragma once
 

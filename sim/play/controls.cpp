@@ -1,8 +1,8 @@
 #include "sim/play/controls.hpp"
 
-#include <algorithm>
 #include <array>
 
+#include "model/algo.hpp"
 #include "sim/run/timeline/step_words.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/merge/system_value.hpp"
@@ -75,7 +75,7 @@ void add_steps(const Loaded& loaded, std::vector<ControlGroup>& out) {
     const Tree* const label = step.find("label");
     if (label == nullptr) continue;
     ControlGroup group{.section = "timeline", .title = label->text};
-    const auto drawn = std::ranges::find(loaded.schedule.timeline, label->text, &Step::label);
+    const auto drawn = algo::find(loaded.schedule.timeline, label->text, &Step::label);
     if (drawn != loaded.schedule.timeline.end()) group.says = what_it_does(*drawn);
     for (const sim::Entry& entry : step.entries) {
       if (&entry.value == label || sim::is_ignored(entry.key)) continue;

@@ -1,9 +1,9 @@
 #include "sim/play/setup.hpp"
 
-#include <algorithm>
 #include <charconv>
 #include <limits>
 
+#include "model/algo.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -26,7 +26,7 @@ std::optional<std::uint64_t> seed_beyond_files(const sim::Override& change) {
 
 // Pasted into a terminal, such a character may be taken for a key, quoted or not.
 bool has_control(std::string_view text) {
-  return std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+  return algo::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
 }
 
 }  // namespace
@@ -76,7 +76,7 @@ std::string file_text(const Setup& setup, const Loaded& loaded) {
 }
 
 std::string command_of(const Setup& setup, const Loaded& loaded) {
-  const bool by_file = setup.text || std::ranges::any_of(setup.changes, [](const auto& change) {
+  const bool by_file = setup.text || algo::any_of(setup.changes, [](const auto& change) {
                          return has_control(change.path + change.value);
                        });
   const std::string file =

@@ -3,12 +3,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/probes.hpp"
 #include "sim/kernel/kernel.hpp"
 
@@ -51,7 +51,7 @@ struct RunOptions {
   std::vector<WrongRead>* unexplained = nullptr;
   // Counts the faults that touched something, by fault and by the first phase of the cluster that
   // applies: `electing` (no leader), `repairing`, `joining`, `member down`, `steady`.
-  std::map<std::string, std::map<std::string, std::uint64_t>>* phases = nullptr;
+  TreeMap<std::string, TreeMap<std::string, std::uint64_t>>* phases = nullptr;
   Reached* reached = nullptr;      // see observers/coverage.hpp
   Sightings* sightings = nullptr;  // see observers/sightings.hpp
   bool guides = false;             // `sightings` also gets the feedback for guided search

@@ -1,9 +1,9 @@
 #include "sim/scenario/parsed_file.hpp"
 
-#include <set>
 #include <utility>
 
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/incidents.hpp"
 
 namespace rejoin::sim {
@@ -24,7 +24,7 @@ ParsedFile::ParsedFile(Parts parts, const Vocabulary& vocabulary) : parts_(std::
 }
 
 Tree ParsedFile::tree_for(const std::vector<Override>& overrides) const {
-  std::set<std::size_t> named;
+  TreeSet<std::size_t> named;
   bool has_choice = false;
   for (const Override& each : overrides) {
     const std::vector<std::string> path = split_at(normal_name(each.path) + ".-", ".");

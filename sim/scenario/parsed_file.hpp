@@ -4,10 +4,10 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/tree.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -31,8 +31,8 @@ class ParsedFile {
 
  private:
   Parts parts_;
-  Tree shared_;                                   // the tree with an empty map of incidents
-  std::map<std::string, std::size_t> incidents_;  // positions by name; empty if one is malformed
+  Tree shared_;                                  // the tree with an empty map of incidents
+  TreeMap<std::string, std::size_t> incidents_;  // positions by name; empty if one is malformed
 };
 
 // These are the two halves of load_scenario.

@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <optional>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/around.hpp"
 #include "sim/scenario/draw/deal.hpp"
 #include "sim/scenario/draw/draw.hpp"
@@ -127,7 +128,7 @@ Schedule draw_schedule(const Scenario::Impl& impl, const Variation& variation,
 
 // Every alternative of every pick, so that no seed finds an error that another did not.
 void check_all(Scenario::Impl& impl, Problems& problems) {
-  std::set<std::string> notes;
+  TreeSet<std::string> notes;
   const std::size_t rounds = pick_rounds(impl.tree);
   for (std::size_t round = 0; round < rounds; ++round) {
     Tree tree = impl.tree;
@@ -146,7 +147,7 @@ void check_all(Scenario::Impl& impl, Problems& problems) {
     }
     notes.merge(in.notes);
     for (const DeclaredDiagnosis& each : in.warnings) {
-      if (std::ranges::count(impl.warnings, each) == 0) impl.warnings.push_back(each);
+      if (algo::count(impl.warnings, each) == 0) impl.warnings.push_back(each);
     }
   }
   impl.notes.insert(impl.notes.end(), notes.begin(), notes.end());
@@ -329,7 +330,7 @@ std::vector<std::string> configure(Tree& file, const std::vector<Override>& over
     return is_within_path(each.path, "features") || is_within_path(each.path, "knobs");
   };
   if (file.find("features") == nullptr && file.find("knobs") == nullptr &&
-      std::ranges::none_of(overrides, adds_features))
+      algo::none_of(overrides, adds_features))
     return apply_layers(file, overrides, impl.vocabulary, problems);
   auto space = std::make_unique<const FeatureSpace>(file, overrides, impl.vocabulary, problems);
   Tree plain = space->plainest(problems);
@@ -444,8 +445,8 @@ Diagnostics read_checkup(Scenario::Impl& impl, const ParsedFile& parsed,
   const Tree* const incidents = impl.tree.find("incidents");
   if (incidents == nullptr) return {};
   // The incidents have their own steps and outcomes.
-  std::erase_if(overrides, [](const Override& each) {
-    return std::ranges::any_of(
+  algo::erase_if(overrides, [](const Override& each) {
+    return algo::any_of(
         std::array{"timeline", "about", "expect.violates", "expect.metrics", "measure"},
         [&each](const char* path) { return is_within_path(each.path, path); });
   });

@@ -4,10 +4,8 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +15,7 @@
 #include "model/nemesis.hpp"
 #include "model/params.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "model/value_problem.hpp"
 
 namespace rejoin::sim {
@@ -67,11 +66,13 @@ struct Vocabulary {
   std::vector<std::string> metrics;  // as the run record spells them
   std::vector<Plugin> replications{};
   // Whether the placement leaves every quorum intact without these nodes. May be null.
-  bool (*keeps_majorities)(const Schedule& schedule, const std::set<NodeId>& lost) = nullptr;
+  bool (*keeps_majorities)(const Schedule& schedule, const TreeSet<NodeId>& lost) = nullptr;
   // Why a schedule cannot run, in sentences. May be null.
   std::vector<std::string> (*check)(const Schedule& schedule) = nullptr;
+  // For a program that lacks some plugins: see report_unknown_plugin. May be null.
+  void (*on_unknown_plugin)(const std::string& what) = nullptr;
   // See parse_known_override.
-  mutable std::map<std::pair<std::string, std::string>, std::shared_ptr<const Tree>> parsed{};
+  mutable TreeMap<std::pair<std::string, std::string>, std::shared_ptr<const Tree>> parsed{};
 };
 
 // The plugin with that name (`-` and `_` alike), or null.
@@ -83,5 +84,13 @@ struct Vocabulary {
   return nullptr;
 }
 using rejoin::names_of;
+
+// Call this before rejecting a system, a model, a mechanism or an invariant. Unless the name looks
+// like a misspelling of a known one, it may belong to a plugin that is not linked.
+inline void report_unknown_plugin(const Vocabulary& vocabulary, const std::string& kind,
+                                  const std::string& name, const std::vector<std::string>& known) {
+  if (vocabulary.on_unknown_plugin != nullptr && nearest_name(name, known).empty())
+    vocabulary.on_unknown_plugin("the " + kind + " `" + name + "`");
+}
 
 }  // namespace rejoin::sim

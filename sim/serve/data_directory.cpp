@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "model/algo.hpp"
 #include "model/printable.hpp"
 #include "sim/os/file.hpp"
 #include "sim/serve/real_disk.hpp"
@@ -49,7 +50,7 @@ bool create(const std::string& path, const Plan& plan, NodeId node, bool founds)
   const auto write = [&part](const DiskFile& file) {
     return replace_file(part + "/" + escaped_file_name(file.name), file.content);
   };
-  return fs::create_directory(part, error) && std::ranges::all_of(files, write) &&
+  return fs::create_directory(part, error) && algo::all_of(files, write) &&
          replace_file(part + "/IDENTITY", as_bytes(identity_of(plan, node))) &&
          ::rename(part.c_str(), path.c_str()) == 0 && sync_directory_of(path);
 }

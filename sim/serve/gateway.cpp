@@ -1,9 +1,9 @@
 #include "sim/serve/gateway.hpp"
 
-#include <algorithm>
 #include <cctype>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "protocols/client/client.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
@@ -147,7 +147,7 @@ class Gateway::Session final : private Observer {
     // JSON could not carry other keys to the handler and back.
     const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
     if (has_mechanism(gateway_.plan_.options.sync, &MechanismSpec::is_outside) &&
-        !std::ranges::all_of(key, is_ascii))
+        !algo::all_of(key, is_ascii))
       return reply(error_reply("ERR with a sync handler, a key must be ASCII"));
     const ClientOptions& options = gateway_.plan_.client;
     then_ = std::move(then);
@@ -208,7 +208,7 @@ Gateway::Gateway(Loop& loop, Peers& peers, const Plan& plan, NodeId node, std::u
 Gateway::~Gateway() = default;
 
 void Gateway::adopt(const ConnectionPtr& connection) {
-  const auto free = std::find(sessions_.begin(), sessions_.end(), nullptr);
+  const auto free = algo::find(sessions_, nullptr);
   if (free == sessions_.end())
     return connection->write(error_reply("ERR max number of clients reached"));
   *free = std::make_unique<Session>(*this, static_cast<std::uint32_t>(free - sessions_.begin()),

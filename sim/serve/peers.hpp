@@ -9,10 +9,10 @@
 
 #include <array>
 #include <functional>
-#include <map>
 #include <vector>
 
 #include "model/env.hpp"
+#include "model/tree_map.hpp"
 #include "sim/serve/loop.hpp"
 
 namespace rejoin::serve {
@@ -63,8 +63,8 @@ class Peers {
   NodeId self_;
   std::string greeting_;
   std::vector<Endpoint> nodes_;
-  std::map<Address, Host> hosts_;
-  std::map<std::pair<NodeId, Transport>, Link> links_;
+  TreeMap<Address, Host> hosts_;
+  TreeMap<std::pair<NodeId, Transport>, Link> links_;
   std::array<std::uint64_t, kPurposeCount> sent_{};
 };
 

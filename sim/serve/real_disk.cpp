@@ -5,11 +5,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin::serve {
@@ -104,7 +104,7 @@ void RealDisk::submit(Kind kind, std::string_view name, ByteView data, IoToken t
   File& file = files_[std::string(name)];
   if (file.path.empty()) file.path = directory_ + "/" + escaped_file_name(name);
   const auto is_sync = [](const Job& job) { return job.kind == Kind::sync; };
-  if (kind == Kind::append && std::ranges::all_of(file.jobs, is_sync)) return append(file, data);
+  if (kind == Kind::append && algo::all_of(file.jobs, is_sync)) return append(file, data);
   file.jobs.push_back({kind, {token, IoStatus::ok, Bytes(data.begin(), data.end())}});
   if (file.running == nullptr) start_next(file);
 }

@@ -10,12 +10,12 @@
 #include <atomic>
 #include <deque>
 #include <functional>
-#include <map>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "model/env.hpp"
+#include "model/tree_map.hpp"
 #include "sim/os/descriptor.hpp"
 #include "sim/serve/loop.hpp"
 
@@ -66,7 +66,7 @@ class RealDisk {
   bool syncs_;
   std::atomic<int> error_ = 0;
   std::function<void(const IoDone&)> done_;
-  std::map<std::string, File, std::less<>> files_;
+  TreeMap<std::string, File> files_;
   // The pipes carry pointers to files. Posting closures would move memory between threads, which
   // the program's allocator never moves back.
   std::pair<os::Descriptor, os::Descriptor> work_ = os::Descriptor::pipe();

@@ -4,11 +4,11 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 
 #include "model/env.hpp"
+#include "model/tree_map.hpp"
 #include "sim/serve/peers.hpp"
 #include "sim/serve/real_disk.hpp"
 
@@ -64,7 +64,7 @@ class RealEnv final : public Env {
   MonotonicTime now_{};
   WallTime wall_{};
   std::uint64_t seed_ = 0;
-  std::map<TimerId, Timer> timers_;
+  TreeMap<TimerId, Timer> timers_;
   std::unique_ptr<RealDisk> disk_;
   Process* process_ = nullptr;  // null once it has halted
   std::function<void(std::string_view)> halted_;

@@ -6,9 +6,9 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
-#include <map>
 
 #include "model/printable.hpp"
+#include "model/tree_map.hpp"
 #include "sim/os/file.hpp"
 #include "sim/os/subprocess.hpp"
 #include "sim/serve/data_directory.hpp"
@@ -96,7 +96,7 @@ Ending serve_cluster(const Plan& plan) {
   const sigset_t signals = awaited_signals();
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   std::fflush(nullptr);
-  std::map<NodeId, os::Subprocess> children;
+  TreeMap<NodeId, os::Subprocess> children;
   for (std::uint32_t n = 1; n <= plan.nodes.size(); ++n) {
     children.try_emplace(NodeId(n),
                          os::ProcessOptions{.own_group = true, .parent_death_signal = SIGTERM},

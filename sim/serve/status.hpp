@@ -2,9 +2,9 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "protocols/assembly/node.hpp"
 #include "sim/serve/peers.hpp"
 
@@ -31,7 +31,7 @@ class Status final : public Observer {
   const ClusterStateMachine* cluster_ = nullptr;
   const Store* store_ = nullptr;
   std::optional<NodeId> leader_;
-  std::set<PartitionId> repairing_;
+  TreeSet<PartitionId> repairing_;
   std::uint64_t repairs_ = 0;
   std::uint64_t failures_ = 0;
   std::uint64_t repaired_records_ = 0;

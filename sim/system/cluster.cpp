@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/kernel/resident.hpp"
@@ -47,9 +48,9 @@ void mark_remote_nodes(const Schedule& schedule, ClientId client, std::vector<No
   const std::vector<std::string> own = sites_around(schedule, client_address(client));
   for (NodeAddress& each : nodes) {
     each.is_remote =
-        own.empty() || std::ranges::count(sites_around(schedule, each.address), own.back()) == 0;
+        own.empty() || algo::count(sites_around(schedule, each.address), own.back()) == 0;
   }
-  if (!std::ranges::all_of(nodes, &NodeAddress::is_remote)) return;
+  if (!algo::all_of(nodes, &NodeAddress::is_remote)) return;
   for (NodeAddress& each : nodes) each.is_remote = false;
 }
 
@@ -95,12 +96,12 @@ NodeId starting_node(const Schedule& schedule, Kernel& kernel) {
 std::vector<std::string> sites_around(const Schedule& schedule, Address host) {
   using Site = TopologyOptions::Site;
   const std::vector<Site>& sites = schedule.topology.sites;
-  auto site = std::ranges::find_if(
+  auto site = algo::find_if(
       sites, [host](const Site& each) { return std::ranges::binary_search(each.hosts, host); });
   std::vector<std::string> out;
   while (site != sites.end() && out.size() < sites.size()) {
     out.push_back(site->name);
-    site = std::ranges::find(sites, site->within, &Site::name);
+    site = algo::find(sites, site->within, &Site::name);
   }
   return out;
 }

@@ -9,11 +9,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string_view>
 
 #include "model/history.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -45,7 +45,7 @@ class LoadKinds {
     }
   };
 
-  std::map<Key, Presence> keys_;
+  TreeMap<Key, Presence> keys_;
 };
 
 }  // namespace rejoin::sim

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 std::uint64_t expected_operations(const action::Workload& workload) {
@@ -26,7 +28,7 @@ Duration planned_length(const action::Workload& workload) {
 bool is_long_run(const Schedule& schedule) {
   constexpr std::uint64_t kHistoryMax = 1'000'000;
   if (!capabilities_of(schedule).has_node_options) return false;
-  return !schedule.preload.empty() || std::ranges::any_of(schedule.timeline, [](const Step& step) {
+  return !schedule.preload.empty() || algo::any_of(schedule.timeline, [](const Step& step) {
     const auto* const workload = std::get_if<action::Workload>(&step.action);
     return workload != nullptr && expected_operations(*workload) > kHistoryMax;
   });

@@ -3,10 +3,10 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 
 #include "model/check.hpp"
 #include "model/records/copies.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/event_loop.hpp"
 #include "sim/system/observer.hpp"
 
@@ -33,7 +33,7 @@ class Alarms {
 
  private:
   Kernel& kernel_;
-  std::map<std::uint64_t, std::function<void()>> acts_;
+  TreeMap<std::uint64_t, std::function<void()>> acts_;
   std::uint64_t last_ = kFirstControl;
 };
 

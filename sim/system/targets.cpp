@@ -1,13 +1,14 @@
 #include "sim/system/targets.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/listing.hpp"
 #include "model/random.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 namespace {
@@ -18,7 +19,7 @@ std::vector<NodeId> all_nodes(const Moment& moment) {
 
 // Without those that have yet to `join`.
 std::vector<NodeId> started(std::vector<NodeId> nodes, const Moment& moment) {
-  std::erase_if(
+  algo::erase_if(
       nodes, [&](NodeId node) { return moment.kernel.is_spare(moment.kernel.address_of(node)); });
   return nodes;
 }
@@ -31,7 +32,7 @@ std::vector<NodeId> members(const Moment& moment, bool and_leader) {
   }
   for (const fact::MemberInfo& member : moment.world.members()) out.push_back(member.node);
   if (and_leader) return out;
-  std::erase_if(out, [&](NodeId node) {
+  algo::erase_if(out, [&](NodeId node) {
     const Role* const role = role_of(moment.schedule.cluster, node);
     return node == leader || (role != nullptr && !has_followers(moment.schedule.cluster, *role));
   });
@@ -57,7 +58,7 @@ std::vector<NodeId> draw_from(const std::vector<NodeId>& candidates, std::size_t
                               .attempt = node.value}),
                         node);
   }
-  std::stable_sort(ranked.begin(), ranked.end());
+  algo::stable_sort(ranked);
   ranked.resize(std::min(count, ranked.size()));
   std::vector<NodeId> out;
   for (const auto& [rank, node] : ranked) out.push_back(node);
@@ -79,14 +80,14 @@ std::vector<Address> twins_of(const std::vector<NodeId>& nodes, Selector::Kind k
     for (const Address twin : moment.kernel.twins_of(node)) {
       // One that is down may be started while a fault of the network lasts.
       if (!moment.of_network && !moment.kernel.is_up(twin)) continue;
-      if (std::ranges::count(named_apart, twin) == 0) out.push_back(twin);
+      if (algo::count(named_apart, twin) == 0) out.push_back(twin);
     }
   }
   return out;
 }
 
 std::vector<NodeId> without(std::vector<NodeId> nodes, const std::vector<NodeId>& out) {
-  std::erase_if(nodes, [&](NodeId node) { return std::ranges::find(out, node) != out.end(); });
+  algo::erase_if(nodes, [&](NodeId node) { return algo::find(out, node) != out.end(); });
   return nodes;
 }
 
@@ -159,7 +160,7 @@ Selector told(Selector selector, std::vector<NodeId> nodes) {
     default:
       break;
   }
-  std::stable_sort(nodes.begin(), nodes.end());
+  algo::stable_sort(nodes);
   const std::string names =
       nodes.empty() ? "nobody" : join(nodes, ", ", [](NodeId node) { return to_name(node); });
   if (!selector.argument.empty()) selector.argument += ' ';
@@ -177,7 +178,7 @@ struct Among {
 std::vector<Address> resolve_set(const Selectors& selectors, const Among& among,
                                  const Moment& moment, Selectors& said) {
   const Kernel& kernel = moment.kernel;
-  std::set<Address> out;
+  TreeSet<Address> out;
   for (const Selector& selector : selectors) {
     const Selector::Kind kind = selector.kind;
     const auto nodes = kind == Selector::Kind::others ? among.others : find_nodes(selector, moment);
@@ -214,7 +215,7 @@ Among among(const std::vector<Selectors>& sets, const Moment& moment) {
 
 std::vector<NodeId> nodes_in_site(const Schedule& schedule, const std::string& site) {
   const std::vector<TopologyOptions::Site>& sites = schedule.topology.sites;
-  std::set<std::string> inside = {site};
+  TreeSet<std::string> inside = {site};
   for (bool grown = true; grown;) {
     grown = false;
     for (const TopologyOptions::Site& each : sites) {
@@ -251,7 +252,7 @@ Targets find_targets(const FaultSpec& fault, const Params& params, const Moment&
   Moment now = moment;
   now.of_network = fault.kind == FaultClass::network;
   now.of_joined =
-      std::ranges::count(fault.claims, "process", &Claim::thing) != 0 && !fault.traits.adds_member;
+      algo::count(fault.claims, "process", &Claim::thing) != 0 && !fault.traits.adds_member;
   for (const ParamSpec& spec : fault.params) {
     const std::string name(spec.name);
     if (spec.type == ParamType::hosts) {
@@ -277,12 +278,10 @@ Targets find_targets(const FaultSpec& fault, const Params& params, const Moment&
 bool withhold_unless_tolerated(Targets& targets, const Moment& moment) {
   const auto is_needed = [&](NodeId node) {
     const Address host = moment.kernel.address_of(node);
-    const auto has_it = [host](const auto& each) {
-      return std::ranges::count(each.second, host) != 0;
-    };
-    return std::ranges::any_of(targets.hosts, has_it) && !moment.world.voters().can_spare(node);
+    const auto has_it = [host](const auto& each) { return algo::count(each.second, host) != 0; };
+    return algo::any_of(targets.hosts, has_it) && !moment.world.voters().can_spare(node);
   };
-  if (std::ranges::none_of(all_nodes(moment), is_needed)) return false;
+  if (algo::none_of(all_nodes(moment), is_needed)) return false;
   for (auto& [name, hosts] : targets.hosts) hosts.clear();
   return true;
 }
@@ -295,9 +294,9 @@ void spare_from_nemesis(const FaultSpec& fault, const Moment& moment, Targets& t
     return fault.traits.starts && hides_spares(moment.schedule.cluster) &&
            moment.kernel.is_spare(host);
   };
-  for (auto& [name, hosts] : targets.hosts) std::erase_if(hosts, is_spared);
+  for (auto& [name, hosts] : targets.hosts) algo::erase_if(hosts, is_spared);
   for (auto& [name, sets] : targets.sets) {
-    for (std::vector<Address>& set : sets) std::erase_if(set, is_spared);
+    for (std::vector<Address>& set : sets) algo::erase_if(set, is_spared);
   }
 }
 
@@ -325,7 +324,7 @@ void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInje
   const auto has = [&targets](std::string_view param) { return targets.hosts.contains(param); };
   const auto nodes_among = [&](const std::vector<Address>& hosts) {
     std::vector<NodeId> nodes = all_nodes(moment);
-    std::erase_if(nodes, [&](NodeId node) {
+    algo::erase_if(nodes, [&](NodeId node) {
       return !std::ranges::binary_search(hosts, moment.kernel.address_of(node));
     });
     return nodes;
@@ -351,11 +350,11 @@ void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInje
   const auto needs_process = [](const Claim& claim) {
     return claim.hold == Hold::kills || claim.hold == Hold::stills;
   };
-  if (std::ranges::any_of(Faults::find(out.fault)->claims, needs_process)) {
-    std::erase_if(out.nodes, [&](NodeId node) { return !moment.world.node(node).up; });
+  if (algo::any_of(Faults::find(out.fault)->claims, needs_process)) {
+    algo::erase_if(out.nodes, [&](NodeId node) { return !moment.world.node(node).up; });
   }
   for (const auto& [param, sets] : targets.sets) {
-    if (std::ranges::count_if(sets, [](const auto& set) { return !set.empty(); }) < 2) {
+    if (algo::count_if(sets, [](const auto& set) { return !set.empty(); }) < 2) {
       out.nodes.clear();
     }
   }
@@ -363,7 +362,7 @@ void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInje
 
 const Step* first_step_at_leader(const Schedule& schedule) {
   const auto has_leader = [](const Selectors& set) {
-    return std::ranges::count(set, Selector::Kind::leader, &Selector::kind) != 0;
+    return algo::count(set, Selector::Kind::leader, &Selector::kind) != 0;
   };
   for (const Step& step : schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
@@ -387,7 +386,7 @@ NodeId node_in_role(NodeId role, const Key& key, const World& world,
   if (role == kViaPrimary) return primary;
   if (replicas.empty()) replicas = nodes_that(cluster, &Role::holds_data);
   std::erase(replicas, primary);
-  const auto up = std::ranges::find_if(replicas, [&](NodeId node) { return world.node(node).up; });
+  const auto up = algo::find_if(replicas, [&](NodeId node) { return world.node(node).up; });
   if (up != replicas.end()) return *up;
   return replicas.empty() ? NodeId() : replicas.front();
 }

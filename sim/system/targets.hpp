@@ -11,12 +11,12 @@
 //    itself, and `zone`, `nodes`, `all` and `others` hold the twins that are up.
 #pragma once
 
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
@@ -30,13 +30,13 @@ struct Moment {
   std::string_view label;   // of the step
   bool of_network = false;  // the fault is
   bool of_joined = false;   // a role is without the nodes that have yet to `join`
-  const std::map<Key, std::vector<NodeId>>* owners = nullptr;  // as an external system lists them
+  const TreeMap<Key, std::vector<NodeId>>* owners = nullptr;  // as an external system lists them
 };
 
 // What FaultSite is given, and how to say it.
 struct Targets {
-  std::map<std::string, std::vector<Address>, std::less<>> hosts;
-  std::map<std::string, std::vector<std::vector<Address>>, std::less<>> sets;
+  TreeMap<std::string, std::vector<Address>> hosts;
+  TreeMap<std::string, std::vector<std::vector<Address>>> sets;
   // The parameters with who was found behind each selector that is no name, for FaultSpec::says:
   // `the leader (node-2)`.
   Params said;

@@ -1,7 +1,6 @@
 #include "sim/system/values.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "sim/invariants/world.hpp"
 
@@ -93,7 +92,7 @@ bool is_overwritten(const World& world, RequestId write) {
   if (known == nullptr) return true;
   const KeyHistory* const history = world.history_of(known->key);
   CHECK_THAT(history != nullptr);
-  return std::ranges::any_of(history->newest, [&](std::size_t newest) {
+  return algo::any_of(history->newest, [&](std::size_t newest) {
     return world.older(write, history->writes[newest].id);
   });
 }

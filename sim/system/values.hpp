@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +17,7 @@
 #include "model/bytes.hpp"
 #include "model/facts.hpp"
 #include "model/records/value_trace.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/file_change.hpp"
 
 namespace rejoin::sim {
@@ -98,8 +98,8 @@ class ValueLog {
   Overflow overflow_;
   std::size_t added_ = 0;
   std::vector<ValueEvent> events_;
-  std::set<std::size_t> withdrawn_;
-  std::set<std::pair<std::size_t, ValueEvent::Loss>> losses_;
+  TreeSet<std::size_t> withdrawn_;
+  TreeSet<std::pair<std::size_t, ValueEvent::Loss>> losses_;
 };
 
 struct MessageValues {

@@ -1,9 +1,8 @@
 #include "model/text/link_phrases.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +11,7 @@
 #include "model/records/link_kind.hpp"
 #include "model/records/stall/stall.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 
 namespace rejoin::link_phrases_test {
@@ -59,12 +59,12 @@ TEST_CASE("every plain kind of link, and every value of the others, has one phra
   CHECK(kinds.size() == all_link_phrases().size());
   for (const LinkKind& kind : kinds) {
     CAPTURE(kind.index());
-    CHECK(std::ranges::count(all_link_phrases(), kind, &LinkPhrase::kind) == 1);
+    CHECK(algo::count(all_link_phrases(), kind, &LinkPhrase::kind) == 1);
   }
 }
 
 TEST_CASE("every kind of link has a sentence and its own name, also after it has been encoded") {
-  std::set<std::string> names;
+  TreeSet<std::string> names;
   for (const LinkPhrase& phrase : all_link_phrases()) {
     const std::string name = phrase.name;
     CAPTURE(name);

@@ -3,9 +3,9 @@
 #include <doctest/doctest.h>
 
 #include <array>
-#include <set>
 
 #include "model/ids.hpp"
+#include "model/tree_map.hpp"
 
 namespace random_test {
 
@@ -14,7 +14,7 @@ using namespace rejoin;
 TEST_CASE("a draw is a function of its key, and of each part of it") {
   const DrawKey key{.seed = 1, .domain = Domain::latency, .who = 2, .what = 3, .attempt = 4};
   CHECK(draw(key) == draw(key));
-  std::set<std::uint64_t> seen = {draw(key)};
+  TreeSet<std::uint64_t> seen = {draw(key)};
   for (const DrawKey& other :
        {DrawKey{2, Domain::latency, 2, 3, 4}, DrawKey{1, Domain::loss, 2, 3, 4},
         DrawKey{1, Domain::latency, 3, 3, 4}, DrawKey{1, Domain::latency, 2, 4, 4},
@@ -80,11 +80,11 @@ TEST_CASE("draws of neighbouring attempts, subjects and owners are independent")
 
 TEST_CASE("ranges include both ends, and shares compare exactly") {
   const DurationRange range{1ns, 3ns};
-  std::set<std::int64_t> seen;
+  TreeSet<std::int64_t> seen;
   for (std::uint64_t i = 0; i < 100; ++i) {
     seen.insert(uniform(draw({.seed = i}), range).count());
   }
-  CHECK(seen == std::set<std::int64_t>{1, 2, 3});
+  CHECK(seen == TreeSet<std::int64_t>{1, 2, 3});
   CHECK_FALSE(chance(0, Share{0}));
   CHECK(chance(~std::uint64_t{0}, Share{1'000'000}));
 }

@@ -1,4 +1,5 @@
 #include "model/wire.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
@@ -7,6 +8,8 @@
 #include "model/history.hpp"
 #include "model/message.hpp"
 #include "model/record.hpp"
+
+#include <map>
 
 namespace wire_test {
 
@@ -98,7 +101,7 @@ TEST_CASE("a count that the bytes cannot hold is refused before anything is allo
 TEST_CASE("no bytes crash a reader, and what is read is canonical") {
   CHECK(rc::check([] {
     const auto bytes = *rc::gen::arbitrary<Bytes>();
-    const auto value = decode<std::map<std::string, std::vector<std::uint64_t>>>(Bytes{});
+    const auto value = decode<TreeMap<std::string, std::vector<std::uint64_t>>>(Bytes{});
     RC_ASSERT(!value.has_value());
     const auto list = decode<std::vector<std::uint64_t>>(bytes);
     if (list) RC_ASSERT(encode(*list) == bytes);

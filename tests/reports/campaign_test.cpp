@@ -1,10 +1,10 @@
 #include "reports/campaign/campaign.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 
 #include "reports/campaign/campaign_page.hpp"
@@ -222,7 +222,7 @@ TEST_CASE("campaign: JUnit keeps files of one stem apart, and names no case twic
   other.file = "scenarios/mine/partition-rejoin.yaml";
   other.groups.push_back(other.groups.front());
   const std::string xml = campaign_junit({campaign(), other, other});
-  std::set<std::string> names;
+  TreeSet<std::string> names;
   for (std::size_t at = xml.find("<testcase "); at != std::string::npos;
        at = xml.find("<testcase ", at + 1)) {
     CHECK(names.insert(xml.substr(at, xml.find(" file=", at) - at)).second);

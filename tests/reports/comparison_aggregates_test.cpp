@@ -7,13 +7,13 @@
 #include <cmath>
 #include <iterator>
 #include <limits>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <numeric>
-#include <set>
 #include <sstream>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "reports/run/aggregate.hpp"
 
@@ -138,7 +138,7 @@ Numbers differences(const Runs& runs, const Runs& others, const std::string& met
 }
 
 double count_up_to(const Numbers& all, double limit) {
-  return static_cast<double>(std::ranges::count_if(all, [limit](double x) { return x <= limit; }));
+  return static_cast<double>(algo::count_if(all, [limit](double x) { return x <= limit; }));
 }
 
 // The least value that at least so many percent do not exceed.
@@ -210,7 +210,7 @@ void check_summary(const json& said, const Runs& runs, const Runs& reference,
   CAPTURE(metric);
   check_keys(said, " n absent median p10 p90 p99 pairs difference low high same inconclusive ");
   const Numbers all = values(runs, metric);
-  const auto absent = static_cast<std::size_t>(std::ranges::count(all, kInfinity));
+  const auto absent = static_cast<std::size_t>(algo::count(all, kInfinity));
   CHECK(said.at("absent").get<std::size_t>() == absent);
   CHECK(said.at("n").get<std::size_t>() == all.size() - absent);
   CHECK(number(said.at("median")) == percentile(all, 50));
@@ -235,17 +235,17 @@ void check_summary(const json& said, const Runs& runs, const Runs& reference,
 }
 
 std::string promises(const Runs& runs) {
-  const auto any = [&runs](const auto& is) { return std::ranges::any_of(runs, is); };
+  const auto any = [&runs](const auto& is) { return algo::any_of(runs, is); };
   if (any([](auto* run) { return !run->broken.empty() && run->broken[0].promised; })) {
     return "broken";
   }
-  if (!std::ranges::all_of(runs, is_whole)) return "unknown";
+  if (!algo::all_of(runs, is_whole)) return "unknown";
   if (any([](auto* run) { return run->promises_checked != 0; })) return "kept";
   return any([](auto* run) { return run->promises != 0; }) ? "unchecked" : "none";
 }
 
 void check_broken(const json& said, const Runs& runs) {
-  std::map<std::string, std::pair<int, int>> expected;
+  TreeMap<std::string, std::pair<int, int>> expected;
   for (const ComparedRun* run : runs) {
     for (const BrokenInvariant& each : run->broken) {
       ++expected[each.invariant].first;
@@ -266,19 +266,19 @@ bool on_front(const Grid& grid, std::size_t strategy, std::size_t cell) {
     return status != "broken" && status != "unknown";
   };
   for (std::size_t other = 0; other < 4; ++other) {
-    std::set<bool> better;
+    TreeSet<bool> better;
     for (const char* const metric :
          {"repair_bytes", "stale_key_ns", "converged_after_ns", "unavailable_ns"}) {
       const Numbers all = differences(grid.runs(other, cell), grid.runs(strategy, cell), metric);
       if (p_value(all) <= 0.05) better.insert(percentile(all, 50) < 0);
     }
-    if (competes(other) && better == std::set{true}) return false;
+    if (competes(other) && better == TreeSet{true}) return false;
   }
   return competes(strategy);
 }
 
 void check_curve(const json& said, const Grid& grid, Runs runs) {
-  std::erase_if(runs, [](const ComparedRun* run) { return !is_whole(run); });
+  algo::erase_if(runs, [](const ComparedRun* run) { return !is_whole(run); });
   const Duration longest = std::ranges::max(runs, {}, &ComparedRun::length)->length;
   Numbers expected;
   for (std::int64_t ms = 0; ms < longest / 1ms; ms += kSlotMs) {
@@ -295,7 +295,7 @@ void check_curve(const json& said, const Grid& grid, Runs runs) {
 std::size_t index_of(const Grid& grid, const json& figure) {
   const std::vector<std::string>& names = grid.record.strategies;
   const auto name = figure.at("strategy").get<std::string>();
-  return static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+  return static_cast<std::size_t>(algo::find(names, name) - names.begin());
 }
 
 struct Reported {
@@ -315,7 +315,7 @@ const Reported& reported() {
 TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
           doctest::test_suite("extended")) {
   const Grid& grid = reported().grid;
-  std::set<std::string> statuses;
+  TreeSet<std::string> statuses;
   for (std::size_t s = 0; s < 4; ++s) {
     CAPTURE(s);
     const json& said = reported().all.at("strategies").at(s);
@@ -340,7 +340,7 @@ TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
         return !run->requests.outcomes.empty() && run->requests.outcomes.front().exercised != 0;
       };
       CHECK(said.at("requests_by_cell").at(cell).at(0).at("exercised").get<std::ptrdiff_t>() ==
-            std::ranges::count_if(runs, has_crash));
+            algo::count_if(runs, has_crash));
       const bool front = on_front(grid, s, cell);
       always_on_front = always_on_front && front;
       CHECK(outcome.at("front").get<bool>() == front);
@@ -412,8 +412,8 @@ TEST_CASE("aggregates: text, Markdown and SVG show the front, promises and peak 
 
 TEST_CASE("aggregates: thresholds and exponents" * doctest::test_suite("extended")) {
   const Grid& grid = reported().grid;
-  const std::map<std::string, double> percents = {{"min", 0},  {"p10", 10}, {"median", 50},
-                                                  {"p90", 90}, {"p99", 99}, {"max", 100}};
+  const TreeMap<std::string, double> percents = {{"min", 0},  {"p10", 10}, {"median", 50},
+                                                 {"p90", 90}, {"p99", 99}, {"max", 100}};
   CHECK(reported().all.at("thresholds").size() == percents.size() * 4 * kCells);
   for (const json& said : reported().all.at("thresholds")) {
     check_keys(said, " metric of at_least at_most strategy cell cell_name actual held ");
@@ -508,11 +508,11 @@ TEST_CASE("aggregates: the spread of several trials") {
     CHECK(spread.count == all.size());
     CHECK(spread.mean * static_cast<double>(all.size()) ==
           doctest::Approx(std::accumulate(all.begin(), all.end(), 0.0)));
-    for (const auto& [percent, said] : std::map<double, std::int64_t>{{0, spread.min},
-                                                                      {50, spread.p50},
-                                                                      {90, spread.p90},
-                                                                      {99, spread.p99},
-                                                                      {100, spread.max}}) {
+    for (const auto& [percent, said] : TreeMap<double, std::int64_t>{{0, spread.min},
+                                                                     {50, spread.p50},
+                                                                     {90, spread.p90},
+                                                                     {99, spread.p99},
+                                                                     {100, spread.max}}) {
       CHECK(static_cast<double>(said) == percentile(all, percent));
     }
   }

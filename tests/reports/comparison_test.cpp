@@ -1,11 +1,11 @@
 // What a comparison comes to, and its reports, from records that were written by hand.
 #include "reports/comparison/comparison.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 
 #include "model/random.hpp"
@@ -75,10 +75,9 @@ ComparisonBaseline baseline_of(const ComparisonRecord& record) {
 
 const BaselineSummary& figure(const Analysis& analysis, const std::string& strategy,
                               const std::string& metric) {
-  const auto found = std::find_if(analysis.baseline.begin(), analysis.baseline.end(),
-                                  [&](const BaselineSummary& each) {
-                                    return each.strategy == strategy && each.metric == metric;
-                                  });
+  const auto found = algo::find_if(analysis.baseline, [&](const BaselineSummary& each) {
+    return each.strategy == strategy && each.metric == metric;
+  });
   REQUIRE(found != analysis.baseline.end());
   return *found;
 }
@@ -485,9 +484,8 @@ TEST_CASE("fits are by path, and refused where there are too few sizes") {
   record.seeds = 1;
   for (const std::int64_t keys : {10, 100, 1000}) record.runs.push_back(run_of(70 * keys, 1));
   const Analysis analysis = analyse(record);
-  const auto bytes =
-      std::find_if(analysis.fits.begin(), analysis.fits.end(),
-                   [](const FitSummary& fit) { return fit.metric == "repair_bytes"; });
+  const auto bytes = algo::find_if(
+      analysis.fits, [](const FitSummary& fit) { return fit.metric == "repair_bytes"; });
   REQUIRE(bytes != analysis.fits.end());
   CHECK(bytes->fit->exponent == doctest::Approx(1));
   record.vary[0].values.pop_back();
@@ -502,7 +500,7 @@ TEST_CASE("CSV has as many fields in each row, and quotes what would be more") {
   const std::string csv = comparison_csv(record);
   CHECK(has(csv, "\"a \"\"name\"\", with commas\""));
   std::size_t rows = 0;
-  std::set<std::size_t> widths;
+  TreeSet<std::size_t> widths;
   std::size_t fields = 1;
   bool quoted = false;
   for (std::size_t i = 0; i < csv.size(); ++i) {
@@ -523,7 +521,7 @@ TEST_CASE("Markdown tables have as many cells in each row, and no cell ends its 
   record.strategies[2] = "tree|odd";
   const std::string text = comparison_markdown(record, analyse(record));
   CHECK(has(text, "tree\\|odd"));
-  std::set<std::size_t> widths;
+  TreeSet<std::size_t> widths;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     if (!line.starts_with("|")) continue;

@@ -1,11 +1,11 @@
 // Histories for checkers elsewhere: the rules of Jepsen's EDN, and JSON lines.
-#include "reports/history.hpp"
+#include "reports/export/history.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
-#include <map>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -62,10 +62,10 @@ std::string field(const std::string& line, const std::string& name) {
 }
 
 // The rules of a Jepsen history; the types of its events, counted.
-std::map<std::string, std::uint64_t> check_rules(const std::string& edn) {
-  std::map<std::string, std::string> open;  // by process: f and key
-  std::set<std::string> retired;
-  std::map<std::string, std::uint64_t> types;
+TreeMap<std::string, std::uint64_t> check_rules(const std::string& edn) {
+  TreeMap<std::string, std::string> open;  // by process: f and key
+  TreeSet<std::string> retired;
+  TreeMap<std::string, std::uint64_t> types;
   std::int64_t time = 0;
   std::uint64_t index = 0;
   for (const std::string& line : lines_of(edn)) {
@@ -269,12 +269,12 @@ TEST_CASE("EDN of any history keeps the rules of Jepsen, and tells of each opera
       }
       history.push_back(next);
     }
-    std::stable_sort(history.begin(), history.end(),
-                     [](const Operation& a, const Operation& b) { return a.invoked < b.invoked; });
+    algo::stable_sort(history,
+                      [](const Operation& a, const Operation& b) { return a.invoked < b.invoked; });
     INFO("seed " << seed);
     auto types = check_rules(reports::history_edn(record_of(history)));
-    const auto answers = std::count_if(history.begin(), history.end(),
-                                       [](const Operation& each) { return each.returned; });
+    const auto answers =
+        algo::count_if(history, [](const Operation& each) { return each.returned; });
     REQUIRE(types[":invoke"] == 30);
     REQUIRE(types[":ok"] == static_cast<std::uint64_t>(answers));
     REQUIRE(types[":info"] == static_cast<std::uint64_t>(30 - answers));

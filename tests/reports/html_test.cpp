@@ -1,5 +1,5 @@
 // Pages as files: what is in them arrives at the script as it was given, whatever it holds.
-#include "reports/html.hpp"
+#include "reports/html/html.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "reports/markup.hpp"
+#include "reports/export/markup.hpp"
 
 #include <doctest/doctest.h>
 

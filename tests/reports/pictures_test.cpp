@@ -1,20 +1,20 @@
 // What other programs read: each picture keeps the rules of its reader.
 #include "reports/export/pictures.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <regex>
-#include <set>
 #include <sstream>
 #include <tuple>
 
 #include "reports/campaign/campaign_page.hpp"
-#include "reports/csv_row.hpp"
-#include "reports/run/run_page.hpp"
-#include "reports/run/tables.hpp"
+#include "reports/export/csv_row.hpp"
+#include "reports/export/tables.hpp"
+#include "reports/html/run_page.hpp"
 #include "tests/reports/hand_record.hpp"
 
 namespace pictures_test {
@@ -151,10 +151,10 @@ bool is_well_formed(const std::string& xml) {
 
 TEST_CASE("every flow of a Perfetto trace begins and ends inside slices, in order of time") {
   const Json trace = Json::parse(reports::perfetto_json(nasty_record(), hand_events()));
-  std::map<std::uint64_t, double> begun;
+  TreeMap<std::uint64_t, double> begun;
   std::size_t ended = 0;
   using Thread = std::pair<int, int>;
-  std::map<Thread, std::vector<std::pair<double, double>>> slices;
+  TreeMap<Thread, std::vector<std::pair<double, double>>> slices;
   for (const Json& event : trace["traceEvents"]) {
     CHECK(event.contains("ph"));
     CHECK(event.contains("pid"));
@@ -164,7 +164,7 @@ TEST_CASE("every flow of a Perfetto trace begins and ends inside slices, in orde
   const auto in_slice = [&slices](const Json& event) {
     const double at = event["ts"];
     const auto& list = slices[{event["pid"], event["tid"]}];
-    return std::any_of(list.begin(), list.end(), [at](const auto& slice) {
+    return algo::any_of(list, [at](const auto& slice) {
       return slice.first <= at && at <= slice.first + slice.second;
     });
   };
@@ -195,7 +195,7 @@ TEST_CASE("every flow of a Perfetto trace begins and ends inside slices, in orde
 TEST_CASE("steps have a track of their own in a Perfetto trace, with a name") {
   const RunRecord record = test::t0_t5();
   const Json trace = Json::parse(reports::perfetto_json(record, hand_events()));
-  std::map<std::pair<int, int>, std::string> tracks;
+  TreeMap<std::pair<int, int>, std::string> tracks;
   for (const Json& event : trace["traceEvents"]) {
     if (event["name"] == "thread_name") {
       tracks[{event["pid"], event["tid"]}] = event["args"]["name"];
@@ -221,8 +221,8 @@ TEST_CASE("vector clocks of a ShiViz log grow by one, and a receipt knows what i
   std::getline(in, delimiter);
   CHECK(parser == "(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)");
   CHECK(delimiter.empty());
-  std::map<std::string, std::map<std::string, std::uint64_t>> clocks;
-  std::map<std::string, std::uint64_t> sent;  // the sender's clock, by what was sent last
+  TreeMap<std::string, TreeMap<std::string, std::uint64_t>> clocks;
+  TreeMap<std::string, std::uint64_t> sent;  // the sender's clock, by what was sent last
   std::size_t events = 0;
   std::size_t merged = 0;
   for (std::string line; std::getline(in, line); ++events) {
@@ -316,10 +316,10 @@ TEST_CASE("CSV reads back as it was written, a row a run, with quotes, commas an
   for (const auto& row : rows) CHECK(row.size() == rows.front().size());
   CHECK(rows[1][1] == kNasty);
   CHECK(rows[1][2] == "7");
-  const auto column = std::find(rows[0].begin(), rows[0].end(), "converged_after_ns");
+  const auto column = algo::find(rows[0], "converged_after_ns");
   REQUIRE(column != rows[0].end());
   CHECK(rows[1][static_cast<std::size_t>(column - rows[0].begin())].empty());
-  CHECK(std::set<std::string>(rows[0].begin(), rows[0].end()).size() == rows[0].size());
+  CHECK(TreeSet<std::string>(rows[0].begin(), rows[0].end()).size() == rows[0].size());
   const auto steps = parse_csv(reports::steps_csv({record}));
   CHECK(steps.size() == 1 + 6 * 3);
   CHECK(steps[4][5] == kNasty);

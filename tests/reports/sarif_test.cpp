@@ -1,9 +1,9 @@
 #include "reports/export/sarif.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <nlohmann/json.hpp>
-#include <set>
 
 namespace rejoin::reports::sarif_test {
 namespace {
@@ -108,9 +108,9 @@ TEST_CASE("sarif: what passed is a valid file with every invariant and no result
   passed.groups.clear();
   const Json run = run_of(campaign_sarif({passed}, tool()));
   CHECK(run["results"] == Json::array());
-  std::set<std::string> rules;
+  TreeSet<std::string> rules;
   for (const Json& rule : run["tool"]["driver"]["rules"]) {
-    CHECK(rules.insert(rule["id"]).second);
+    CHECK(rules.insert(rule["id"].get<std::string>()).second);
     CHECK_FALSE(rule["fullDescription"]["text"].get<std::string>().empty());
     CHECK_FALSE(rule["help"]["text"].get<std::string>().empty());
   }
@@ -135,11 +135,11 @@ TEST_CASE("sarif: what was saved before is told while it fails, and once") {
                      saved("no-resurrection-cccccccc", Outcome::no_longer_fits),
                      saved("no-resurrection-dddddddd", Outcome::differs)};
   std::vector<std::string> rules;
-  std::set<std::string> prints;
+  TreeSet<std::string> prints;
   const Json run = run_of(campaign_sarif({record}, tool()));
   for (const Json& result : run["results"]) {
     rules.push_back(result["ruleId"]);
-    prints.insert(result["partialFingerprints"]["rejoinSignature/v1"]);
+    prints.insert(result["partialFingerprints"]["rejoinSignature/v1"].get<std::string>());
   }
   CHECK(rules == std::vector<std::string>{"no-stale-read", "no-stale-read-after-repair",
                                           "no-longer-fits", "no-resurrection"});

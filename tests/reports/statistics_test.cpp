@@ -1,4 +1,4 @@
-#include "reports/statistics.hpp"
+#include "reports/measured/statistics.hpp"
 
 #include <doctest/doctest.h>
 
@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "model/random.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports::statistics_test {
 namespace {

@@ -1,10 +1,11 @@
 #include <doctest/doctest.h>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/excerpt.hpp"
+#include "reports/export/tables.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/report.hpp"
-#include "reports/run/tables.hpp"
 #include "reports/terminal/screen.hpp"
 #include "reports/terminal/spark.hpp"
 #include "tests/reports/hand_record.hpp"
@@ -147,13 +148,12 @@ TEST_CASE("summary: several files get a verdict and a digest each, and each fail
     for (std::size_t i = 1; i < count; ++i) text += files.add({extreme(3)}, {});
     CAPTURE(text);
     const auto is_cause = [](const std::string& line) { return line.starts_with("  rule-"); };
-    CHECK(static_cast<std::size_t>(std::ranges::count_if(lines_of(text), is_cause)) ==
-          19 * (count - 1));
+    CHECK(static_cast<std::size_t>(algo::count_if(lines_of(text), is_cause)) == 19 * (count - 1));
     CHECK(lines_of(text).size() <= kScreenRows + 50 * (count - 1));
     CHECK(text.starts_with("PASS t0-t5, seed 1 (with warnings): reproduced the stale read"));
     CHECK(has(text, "\n  no-stale-read: node-3 answered"));
     const auto is_digest = [](const std::string& line) { return line.starts_with("  digest "); };
-    CHECK(static_cast<std::size_t>(std::ranges::count_if(lines_of(text), is_digest)) == count);
+    CHECK(static_cast<std::size_t>(algo::count_if(lines_of(text), is_digest)) == count);
   }
 }
 

@@ -7,9 +7,9 @@
 
 #include "protocols/client/messages.hpp"
 #include "reports/export/pictures.hpp"
-#include "reports/run/run_page.hpp"
+#include "reports/export/tables.hpp"
+#include "reports/html/run_page.hpp"
 #include "reports/run/sections.hpp"
-#include "reports/run/tables.hpp"
 #include "sim/run/base/descriptions.hpp"
 #include "tests/reports/hand_record.hpp"
 

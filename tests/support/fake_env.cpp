@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/random.hpp"
@@ -151,8 +152,8 @@ std::optional<MonotonicTime> ComponentHost::next_timer() const {
 void ComponentHost::run_to(MonotonicTime end) {
   for (auto due = next_timer(); due && *due <= end; due = next_timer()) {
     env_.time = std::max(env_.time, *due);
-    const auto timer = std::find_if(env_.timers.begin(), env_.timers.end(),
-                                    [&](const auto& armed) { return armed.second == *due; });
+    const auto timer =
+        algo::find_if(env_.timers, [&](const auto& armed) { return armed.second == *due; });
     const TimerId id(timer->first.value & ((1ULL << kChannelShift) - 1));
     env_.timers.erase(timer);
     component_.on_timer(id);

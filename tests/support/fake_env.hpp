@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,6 +17,7 @@
 #include "model/hash.hpp"
 #include "model/message.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/raft/consensus.hpp"
 
@@ -96,8 +96,8 @@ class FakeEnv final : public Env {
   Address address;
   MonotonicTime time{};
   std::vector<Sent> sent;
-  std::map<TimerId, MonotonicTime> timers;
-  std::map<std::string, Bytes> files;
+  TreeMap<TimerId, MonotonicTime> timers;
+  TreeMap<std::string, Bytes> files;
   std::deque<IoDone> completions;
   std::optional<std::string> halted;
   bool io_fails = false;

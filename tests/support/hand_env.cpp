@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/random.hpp"
 
@@ -68,8 +69,7 @@ void HandEnv::halt(std::string_view reason) {
 IoDone HandEnv::complete(std::size_t at, bool fail) {
   CHECK_THAT(at < ops.size());
   const std::string file = ops[at].file;
-  const auto first =
-      std::find_if(ops.begin(), ops.end(), [&](const Op& op) { return op.file == file; });
+  const auto first = algo::find_if(ops, [&](const Op& op) { return op.file == file; });
   const Op op = std::move(*first);
   ops.erase(first);
   IoDone done{.token = op.token, .status = IoStatus::ok, .data = {}};

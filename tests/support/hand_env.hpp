@@ -8,7 +8,6 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,6 +16,7 @@
 #include "model/env.hpp"
 #include "model/facts.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/node/component.hpp"
 
 namespace rejoin {
@@ -26,7 +26,7 @@ struct HandFile {
   std::size_t durable = 0;  // this prefix survives a crash
   bool created = false;     // durably: the file itself does
 };
-using HandDisk = std::map<std::string, HandFile>;
+using HandDisk = TreeMap<std::string, HandFile>;
 
 class HandEnv final : public Env {
  public:
@@ -76,7 +76,7 @@ class HandEnv final : public Env {
 
   std::deque<Op> ops;
   std::vector<Sent> sent;
-  std::map<TimerId, MonotonicTime> timers;
+  TreeMap<TimerId, MonotonicTime> timers;
   std::string halted;
 
  private:

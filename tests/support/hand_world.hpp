@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -15,6 +14,7 @@
 #include "model/env.hpp"
 #include "model/facts.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::test {
 
@@ -171,9 +171,9 @@ class HandWorld {
     std::unique_ptr<Process> process;
     std::uint64_t life = 0;
     std::uint64_t armings = 0;
-    std::map<TimerId, std::uint64_t> timers;
-    std::map<std::string, Bytes> durable;
-    std::map<std::string, Bytes> volatile_tail;
+    TreeMap<TimerId, std::uint64_t> timers;
+    TreeMap<std::string, Bytes> durable;
+    TreeMap<std::string, Bytes> volatile_tail;
   };
 
   void at(MonotonicTime when, std::function<void()> what) {
@@ -182,8 +182,8 @@ class HandWorld {
 
   MonotonicTime now_{};
   std::uint64_t sequence_ = 0;
-  std::map<std::pair<MonotonicTime, std::uint64_t>, std::function<void()>> agenda_;
-  std::map<Address, std::unique_ptr<Host>> hosts_;
+  TreeMap<std::pair<MonotonicTime, std::uint64_t>, std::function<void()>> agenda_;
+  TreeMap<Address, std::unique_ptr<Host>> hosts_;
 };
 
 }  // namespace rejoin::test

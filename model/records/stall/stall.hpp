@@ -11,13 +11,13 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin {
 
@@ -177,9 +177,9 @@ struct Stall {
 
   // The traffic in one direction. Packets without a program's bytes do not count as data.
   struct Flow {
-    Occurrences tried{};                             // Data or a request for a connection was sent.
-    Occurrences received{};                          // Data arrived.
-    std::map<std::uint16_t, Occurrences> refused{};  // connections, by their port
+    Occurrences tried{};                            // Data or a request for a connection was sent.
+    Occurrences received{};                         // Data arrived.
+    TreeMap<std::uint16_t, Occurrences> refused{};  // connections, by their port
   };
 
   struct Node {
@@ -200,11 +200,11 @@ struct Stall {
     std::string frame{};   // the innermost one, if its function is known
   };
 
-  std::map<NodeId, Node> nodes{};
-  std::map<std::pair<NodeId, NodeId>, Flow> flows{};                   // by sender and receiver
-  std::vector<Failure> failures{};                                     // of programs
-  std::vector<LogLine> log{};                                          // the programs' own lines
-  std::map<std::pair<NodeId, std::string>, MonotonicTime> warnings{};  // the first of each code
+  TreeMap<NodeId, Node> nodes{};
+  TreeMap<std::pair<NodeId, NodeId>, Flow> flows{};                   // by sender and receiver
+  std::vector<Failure> failures{};                                    // of programs
+  std::vector<LogLine> log{};                                         // the programs' own lines
+  TreeMap<std::pair<NodeId, std::string>, MonotonicTime> warnings{};  // the first of each code
   // The record of a long run has gaps, between these times.
   std::optional<std::pair<MonotonicTime, MonotonicTime>> log_gap{};
   std::optional<std::pair<MonotonicTime, MonotonicTime>> request_gap{};

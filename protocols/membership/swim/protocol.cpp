@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <bit>
-#include <map>
 #include <numeric>
 #include <optional>
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/audit/timers.hpp"
 #include "protocols/node/dispatch.hpp"
 
@@ -376,7 +376,7 @@ class Swim final : public DetectorProtocol {
   std::uint64_t number_;        // of the last probe, relay, or round of gossip
   std::int64_t awareness_ = 0;  // Lifeguard's local health multiplier; 0 is healthy
   std::optional<Probe> probe_;
-  std::map<std::uint64_t, Relay> relays_;  // by the number of this member's ping
+  TreeMap<std::uint64_t, Relay> relays_;  // by the number of this member's ping
   bool is_probe_due_ = false;
   bool is_gossiping_ = false;
   bool has_news_ = false;  // a suspicion may have begun, or become shorter

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/math.hpp"
 #include "model/mutant.hpp"
 
@@ -78,7 +79,7 @@ bool View::refute(const Rumor& rumor, Entry& self) {
 
 void View::confirm(const Rumor& rumor, Entry& entry) {
   if (entry.accusers.size() > confirmations_wanted(options_, entry.members)) return;
-  if (std::ranges::count(entry.accusers, rumor.accuser) != 0) return;
+  if (algo::count(entry.accusers, rumor.accuser) != 0) return;
   entry.accusers.push_back(rumor.accuser);
   enqueue(rumor);
 }
@@ -120,7 +121,7 @@ std::optional<MonotonicTime> View::next_expiry() const {
 
 void View::forget(NodeId node) {
   entries_.erase(node);
-  std::erase_if(queue_, [node](const Queued& each) { return each.rumor.member.node == node; });
+  algo::erase_if(queue_, [node](const Queued& each) { return each.rumor.member.node == node; });
 }
 
 Health View::health_of(NodeId node) const {
@@ -165,7 +166,8 @@ std::vector<Rumor> View::all() const {
 }
 
 void View::enqueue(const Rumor& rumor) {
-  std::erase_if(queue_, [&rumor](const Queued& each) { return each.rumor.member == rumor.member; });
+  algo::erase_if(queue_,
+                 [&rumor](const Queued& each) { return each.rumor.member == rumor.member; });
   queue_.insert(queue_.begin(), {.rumor = rumor});
 }
 

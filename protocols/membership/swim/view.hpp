@@ -11,10 +11,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/membership/swim/messages.hpp"
 
 namespace rejoin::membership::swim {
@@ -92,7 +92,7 @@ class View {
 
   const DetectorHost& host_;
   ViewOptions options_;
-  std::map<NodeId, Entry> entries_;
+  TreeMap<NodeId, Entry> entries_;
   std::vector<Queued> queue_;  // one for each member at most, by `sent` and then newest first
 };
 

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/node/replica_roles.hpp"
 #include "protocols/replication/catch_up.hpp"
 #include "protocols/replication/primary/messages.hpp"
@@ -31,16 +31,16 @@ struct Context {
 
   // The registers as this node has applied them.
   std::vector<Versioned> leaderships;
-  std::map<NodeId, Holder> registered{};
+  TreeMap<NodeId, Holder> registered{};
   Holder me{};                    // without a node until this process has registered
   std::vector<NodeId> drained{};  // see Input
 
   // The new primaries in this controller's proposal, until it has been applied.
-  std::set<NodeId> nominees{};
+  TreeSet<NodeId> nominees{};
 
   // Sent at the end of the event, by receiver and purpose.
-  std::map<std::pair<NodeId, Purpose>, std::vector<Position>> positions{};
-  std::map<std::pair<NodeId, Purpose>, std::vector<Batch>> batches{};
+  TreeMap<std::pair<NodeId, Purpose>, std::vector<Position>> positions{};
+  TreeMap<std::pair<NodeId, Purpose>, std::vector<Batch>> batches{};
   ControllerRequest for_controller{};
   std::uint64_t serial = 1;  // of the next LogFetch
 
@@ -65,8 +65,8 @@ struct Context {
   void drop_overtaken_position(NodeId to, Purpose purpose, PartitionId partition) {
     for (auto at = positions.upper_bound({to, purpose});
          at != positions.end() && at->first.first == to;) {
-      std::erase_if(at->second,
-                    [partition](const Position& each) { return each.partition == partition; });
+      algo::erase_if(at->second,
+                     [partition](const Position& each) { return each.partition == partition; });
       at = at->second.empty() ? positions.erase(at) : std::next(at);
     }
   }

@@ -1,4 +1,6 @@
 #include "protocols/replication/primary/controller.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/audit/primary.hpp"
 #include "protocols/membership/departure.hpp"
 
@@ -56,7 +58,7 @@ void Controller::on_local(const LocalEvent& event) {
 void Controller::on_tick() {
   const auto is_new = [](const Versioned& each) { return each.version == 0; };
   if (!elected_ || !has_new_partitions_) return;
-  has_new_partitions_ = std::ranges::any_of(context_.leaderships, is_new);
+  has_new_partitions_ = algo::any_of(context_.leaderships, is_new);
   is_all_due_ |= has_new_partitions_;
 }
 
@@ -68,7 +70,7 @@ void Controller::flush() {
   if (std::exchange(is_all_due_, false)) {
     for (std::uint32_t p = 0; p < partitions; ++p) due_.emplace(p);
   }
-  std::set<NodeId> live;
+  TreeSet<NodeId> live;
   for (const auto& [node, holder] : context_.registered) {
     if (context_.cluster.state().find(node) != nullptr && !down_.contains(node)) live.insert(node);
   }
@@ -83,7 +85,7 @@ void Controller::flush() {
   if (!proposed_) is_all_due_ = true;
 }
 
-void Controller::review(PartitionId partition, const std::set<NodeId>& live,
+void Controller::review(PartitionId partition, const TreeSet<NodeId>& live,
                         command::SetRegisters& out) {
   const Versioned& known = context_.leaderships[partition.value];
   const auto change = changes_.find(partition);
@@ -98,9 +100,9 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
     const auto left = final_departure(cluster, each.node, cluster.highest_incarnation(each.node));
     return left && left->drains && cluster.find(each.node) == nullptr;
   };
-  std::erase_if(before.eligible, has_left);
+  algo::erase_if(before.eligible, has_left);
   if (context_.settings.acks != Acks::majority) {
-    std::erase_if(before.in_sync, has_left);
+    algo::erase_if(before.in_sync, has_left);
     // A drained owner exits before it can lead if its removal is already in the log.
     for (const NodeId node : context_.drained) {
       if (context_.consensus.configuration(kClusterGroup).find(node) == nullptr)

@@ -5,10 +5,9 @@
 // version that it replaces, and nodes repeat their requests.
 #pragma once
 
-#include <map>
 #include <optional>
-#include <set>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/primary/context.hpp"
 
 namespace rejoin::replication::primary {
@@ -24,18 +23,18 @@ class Controller {
   void flush();
 
  private:
-  void review(PartitionId partition, const std::set<NodeId>& live, command::SetRegisters& out);
+  void review(PartitionId partition, const TreeSet<NodeId>& live, command::SetRegisters& out);
 
   Context& context_;
-  std::set<NodeId> down_;
+  TreeSet<NodeId> down_;
   std::optional<MonotonicTime> elected_;  // none: this node is not the controller
   std::optional<LogIndex> proposed_;
   bool has_new_partitions_ = true;
   bool is_all_due_ = false;
-  std::set<PartitionId> due_;
-  std::map<std::uint64_t, Register> registrations_;
-  std::map<PartitionId, Change> changes_;
-  std::map<PartitionId, std::map<NodeId, Ballot>> ballots_;
+  TreeSet<PartitionId> due_;
+  TreeMap<std::uint64_t, Register> registrations_;
+  TreeMap<PartitionId, Change> changes_;
+  TreeMap<PartitionId, TreeMap<NodeId, Ballot>> ballots_;
 };
 
 }  // namespace rejoin::replication::primary

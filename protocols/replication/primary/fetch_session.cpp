@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 
 namespace rejoin::replication::primary {
@@ -28,8 +29,8 @@ bool PollSender::prepare(LogFetch& fetch, MonotonicTime now, Duration interval) 
       update.dropped.push_back(partition);
   }
   for (const PartitionId partition : update.dropped) sent_.erase(partition);
-  const bool wants_answer = std::ranges::any_of(fetch.positions, &Position::wants_answer);
-  std::erase_if(fetch.positions, [this](const Position& each) { return !sent_.put(each); });
+  const bool wants_answer = algo::any_of(fetch.positions, &Position::wants_answer);
+  algo::erase_if(fetch.positions, [this](const Position& each) { return !sent_.put(each); });
   const bool is_idle = fetch.positions.empty() && update.dropped.empty() && is_answered_ &&
                        prompt_ == Prompt::none && !wants_answer;
   if (is_idle && now - sent_at_ < interval - kTick / 2) return false;

@@ -5,11 +5,10 @@
 // Either end can put a partition to sleep. Polls then still cover it, but spend no time on it.
 #pragma once
 
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/primary/messages.hpp"
 
 namespace rejoin::replication::primary {
@@ -26,14 +25,14 @@ class PolledPositions {
     return all_.contains(partition) && awake_.insert(partition).second;
   }
 
-  [[nodiscard]] const std::map<PartitionId, Position>& all() const { return all_; }
-  [[nodiscard]] const std::set<PartitionId>& awake() const { return awake_; }
+  [[nodiscard]] const TreeMap<PartitionId, Position>& all() const { return all_; }
+  [[nodiscard]] const TreeSet<PartitionId>& awake() const { return awake_; }
   [[nodiscard]] bool has_sleepers() const { return awake_.size() < all_.size(); }
   [[nodiscard]] std::uint64_t digest() const { return digest_; }
 
  private:
-  std::map<PartitionId, Position> all_;
-  std::set<PartitionId> awake_;
+  TreeMap<PartitionId, Position> all_;
+  TreeSet<PartitionId> awake_;
   std::uint64_t digest_ = 0;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 
@@ -38,7 +39,7 @@ Leader::State Leader::state(const Input& in) const {
 bool Leader::has_enough_in_sync(const Input& in) const {
   // It counts those that it hears, as Redis does, because the controller may be out of reach.
   const auto keeps_up = [&](const Holder& each) { return !is_lagging(in, each.node); };
-  const auto current = std::ranges::count_if(in.known.state.in_sync, keeps_up);
+  const auto current = algo::count_if(in.known.state.in_sync, keeps_up);
   return static_cast<std::size_t>(current) >= seat_.settings.min_in_sync;
 }
 
@@ -123,7 +124,7 @@ Offset Leader::held_by(const Holders& holders) const {
   for (const Holder& candidate : holders) {
     const Offset end = end_of(candidate.node);
     const auto has_it = [&](const Holder& each) { return end_of(each.node) >= end; };
-    if (static_cast<std::size_t>(std::ranges::count_if(holders, has_it)) >= needed) {
+    if (static_cast<std::size_t>(algo::count_if(holders, has_it)) >= needed) {
       held = std::max(held, end);
     }
   }
@@ -156,7 +157,7 @@ void Leader::advance(const Input& in) {
         seat_.output.keep = std::min(*from, seat_.output.keep.value_or(*from));
     }
   }
-  std::erase_if(unanswered_, [this](const auto& each) {
+  algo::erase_if(unanswered_, [this](const auto& each) {
     if (each.second.end > watermark()) return false;
     seat_.output.replies.emplace_back(each.second.client, each.second.reply);
     return true;
@@ -174,8 +175,8 @@ bool Leader::is_at_rest(const Input& in) const {
     return find_holder(in_sync, each.first) != nullptr || each.second.is_silent(in);
   };
   return !proposed_ && named_.is_none() && unanswered_.empty() && watermark() == seat_.log.end() &&
-         seat_.log.is_durable() && std::ranges::all_of(followers_, cannot_join) &&
-         in.map.owns(seat_.self, seat_.partition) && std::ranges::all_of(in_sync, is_settled);
+         seat_.log.is_durable() && algo::all_of(followers_, cannot_join) &&
+         in.map.owns(seat_.self, seat_.partition) && algo::all_of(in_sync, is_settled);
 }
 
 void Leader::review(const Input& in) {
@@ -231,7 +232,7 @@ bool Leader::is_out_of_sync(const Input& in, NodeId node) const {
 NodeId Leader::successor(const Input& in) const {
   if (!named_.is_none()) return named_;
   const auto stays = [&](NodeId node) {
-    return in.map.owns(node, seat_.partition) && std::ranges::count(in.drained, node) == 0;
+    return in.map.owns(node, seat_.partition) && algo::count(in.drained, node) == 0;
   };
   const bool is_owner = stays(seat_.self);
   NodeId best;
@@ -254,7 +255,7 @@ std::optional<Holders> Leader::wanted_set(const Input& in) const {
   const auto stays = [&](const Holder& each) {
     return is_assigned(in, each.node) && !is_out_of_sync(in, each.node);
   };
-  if (std::ranges::all_of(followers_, is_in) && std::ranges::all_of(in_sync, stays)) return {};
+  if (algo::all_of(followers_, is_in) && algo::all_of(in_sync, stays)) return {};
   Holders set = in_sync;
   for (const auto& [node, follower] : followers_) {
     // The watermark of a new primary can be below what its predecessor has committed.
@@ -322,7 +323,7 @@ void Leader::on_position(const Input& in, const LogFetch& fetch, const Position&
 
 void Leader::forget_former_replicas(const Input& in) {
   rest_.reset();
-  std::erase_if(followers_, [&](const auto& each) { return !is_replica(in, each.first); });
+  algo::erase_if(followers_, [&](const auto& each) { return !is_replica(in, each.first); });
 }
 
 bool Leader::is_replica(const Input& in, NodeId node) const {

@@ -10,9 +10,9 @@
 // 4. Once it has named a successor, it appends nothing.
 #pragma once
 
-#include <map>
 #include <optional>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/primary/progress.hpp"
 
 namespace rejoin::replication::primary {
@@ -46,7 +46,7 @@ class Leader {
   }
 
   [[nodiscard]] State state(const Input& in) const;
-  [[nodiscard]] const std::map<NodeId, Progress>& followers() const { return followers_; }
+  [[nodiscard]] const TreeMap<NodeId, Progress>& followers() const { return followers_; }
   // The node is known to have the whole log.
   [[nodiscard]] bool is_current(NodeId node) const;
   // After a change of the map or the set: they may drop their logs, so their positions are void.
@@ -94,8 +94,8 @@ class Leader {
   Epoch epoch_;
   Offset epoch_start_;
   MonotonicTime began_;
-  std::map<NodeId, Progress> followers_;
-  std::map<ClientId, Unanswered> unanswered_;
+  TreeMap<NodeId, Progress> followers_;
+  TreeMap<ClientId, Unanswered> unanswered_;
   std::optional<Change> proposed_;
   MonotonicTime may_propose_{};
   NodeId named_;  // as successor

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/mutant.hpp"
 #include "model/records/node_list.hpp"
 
 namespace rejoin::replication::primary {
 
 const Holder* find_holder(const Holders& holders, NodeId node) {
-  const auto at = std::ranges::find(holders, node, &Holder::node);
+  const auto at = algo::find(holders, node, &Holder::node);
   return at == holders.end() ? nullptr : &*at;
 }
 
@@ -91,7 +92,7 @@ class Decision {
     next_.primary = holder;
     next_.last = holder.node;
     const auto is_it = [&holder](const Holder& each) { return each.node == holder.node; };
-    std::erase_if(next_.eligible, is_it);
+    algo::erase_if(next_.eligible, is_it);
     std::ranges::replace_if(next_.in_sync, is_it, holder);
     if (find_holder(next_.in_sync, holder.node) == nullptr) next_.in_sync = {holder};
     // KIP-966: the watermark can advance from now on, so the others may fall behind it.
@@ -100,7 +101,7 @@ class Decision {
 
   void follow_restarts_and_failures() {
     const Holders members = next_.in_sync;
-    std::erase_if(next_.in_sync, [this](const Holder& each) {
+    algo::erase_if(next_.in_sync, [this](const Holder& each) {
       const bool must_be_live = !counts_votes() && !settings_.goes_by_size();
       return may_have_lost_data(each) || (must_be_live && !in_.live.contains(each.node));
     });
@@ -111,7 +112,7 @@ class Decision {
     if (keeps_eligible()) {
       for (const Holder& each : before_.in_sync) next_.eligible.push_back(each);
       const bool is_enough = next_.in_sync.size() >= settings_.min_in_sync;
-      std::erase_if(next_.eligible, [&](const Holder& each) {
+      algo::erase_if(next_.eligible, [&](const Holder& each) {
         return is_enough || may_have_lost_data(each) ||
                find_holder(next_.in_sync, each.node) != nullptr;
       });
@@ -128,7 +129,8 @@ class Decision {
     Holders out = live_owners();
     if (settings_.elects_any_replica()) return out.empty() ? last : out;
     const Holders& safe = next_.in_sync.empty() ? next_.eligible : next_.in_sync;
-    std::erase_if(out, [&](const Holder& each) { return find_holder(safe, each.node) == nullptr; });
+    algo::erase_if(out,
+                   [&](const Holder& each) { return find_holder(safe, each.node) == nullptr; });
     // A former owner may be the only one with all entries. One that is leaving must not take
     // writes, because its removal may already be under way.
     for (const Holder& each : safe) {

@@ -9,11 +9,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/primary/log.hpp"
 
 namespace rejoin::replication::primary {
@@ -68,10 +67,10 @@ struct Ballot {
 // What the controller knows about one partition.
 struct Situation {
   const Settings& settings;
-  const std::vector<NodeId>& owners;           // in order of preference
-  const std::map<NodeId, Holder>& registered;  // the latest process of each node
-  const std::set<NodeId>& live;                // registered members that are not down
-  const std::map<NodeId, Ballot>& ballots;
+  const std::vector<NodeId>& owners;          // in order of preference
+  const TreeMap<NodeId, Holder>& registered;  // the latest process of each node
+  const TreeSet<NodeId>& live;                // registered members that are not down
+  const TreeMap<NodeId, Ballot>& ballots;
   const Change* change = nullptr;  // of the current version
   bool is_patient = false;         // it still waits for the founders to register
   std::vector<NodeId> leaving{};   // members that are removed once their partitions have moved

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::replication::primary {
 
@@ -17,7 +19,7 @@ std::uint64_t bytes_of(const Entry& entry) {
   return entry.record ? size_of(*entry.record) : 8;
 }
 
-void note_session(const Entry& entry, Offset end, std::map<ClientId, Session>& sessions) {
+void note_session(const Entry& entry, Offset end, TreeMap<ClientId, Session>& sessions) {
   if (entry.record) sessions[entry.record->origin.client] = {entry.record->origin.n, end};
 }
 
@@ -43,7 +45,7 @@ void Log::preload(PreloadedDisk& disk) {
 }
 
 void Log::recover() {
-  const std::map<std::uint64_t, std::string>& notes = store_.notes(partition_);
+  const TreeMap<std::uint64_t, std::string>& notes = store_.notes(partition_);
   if (notes.contains(kPrefixNote)) {
     prefix_ = decode<Prefix>(as_bytes(notes.at(kPrefixNote))).value_or(Prefix{.end = 1});
   }
@@ -216,7 +218,7 @@ void Log::apply(const Key& key, const std::optional<Record>& record, fact::Write
 // On disk too: after a restart, a stale epoch would claim the entries that take its place.
 void Log::drop_empty_epochs() {
   const auto is_empty = [this](const EpochOffset& each) { return each.offset >= end(); };
-  if (std::erase_if(prefix_.epochs, is_empty) != 0) write_note(kPrefixNote, encode(prefix_));
+  if (algo::erase_if(prefix_.epochs, is_empty) != 0) write_note(kPrefixNote, encode(prefix_));
 }
 
 void Log::write_note(std::uint64_t number, const Bytes& bytes) {
@@ -224,7 +226,7 @@ void Log::write_note(std::uint64_t number, const Bytes& bytes) {
 }
 
 void Log::erase_notes_outside() {
-  const std::map<std::uint64_t, std::string>& notes = store_.notes(partition_);
+  const TreeMap<std::uint64_t, std::string>& notes = store_.notes(partition_);
   while (!notes.empty() && notes.rbegin()->first > end()) write_note(notes.rbegin()->first, {});
   for (auto at = notes.upper_bound(kPrefixNote); at != notes.end() && at->first <= start();) {
     write_note((at++)->first, {});

@@ -11,11 +11,11 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <vector>
 
 #include "model/sized_value.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/replication/primary/settings.hpp"
 #include "protocols/store/preloaded_disk.hpp"
 #include "protocols/store/store.hpp"
@@ -49,7 +49,7 @@ struct Session {
 struct Prefix {
   Offset end = 0;
   std::vector<EpochOffset> epochs{};  // where each starts; may include later ones
-  std::map<ClientId, Session> sessions{};
+  TreeMap<ClientId, Session> sessions{};
   REJOIN_FIELDS(end, epochs, sessions)
 };
 
@@ -79,7 +79,7 @@ class Log {
   // Entries below it are committed. It can be below start().
   [[nodiscard]] Offset watermark() const { return watermark_; }
   [[nodiscard]] Session session_of(ClientId client) const;
-  [[nodiscard]] const std::map<ClientId, Session>& sessions() const { return sessions_; }
+  [[nodiscard]] const TreeMap<ClientId, Session>& sessions() const { return sessions_; }
   // As of the watermark, which must be at least start().
   [[nodiscard]] std::optional<Record> committed(const Key& key) const;
   // At least one, if there is one below `to`.
@@ -121,7 +121,7 @@ class Log {
   const Settings& settings_;
   Prefix prefix_;
   std::deque<Held> entries_;
-  std::map<ClientId, Session> sessions_;  // as of end()
+  TreeMap<ClientId, Session> sessions_;  // as of end()
   RetainedBytes bytes_{store_.use()};
   std::uint64_t appended_bytes_ = 0;
   Offset watermark_ = 0;

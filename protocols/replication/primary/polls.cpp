@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
+
 namespace rejoin::replication::primary {
 
 Replica& Polls::wake(PartitionId partition) {
@@ -100,7 +102,7 @@ void Polls::on_fetch(LogFetch& fetch) {
   if (!peer.receiver.complete(fetch)) return prompt(fetch.from.node, Prompt::full_poll);
   if (fetch.serial <= peer.last.serial) return;
   peer.last = {.from = fetch.from, .serial = fetch.serial, .at = context_.env.now()};
-  std::erase_if(fetch.positions, [&](const Position& each) {
+  algo::erase_if(fetch.positions, [&](const Position& each) {
     return is_idle(fetch, each) && known.put_to_sleep(each.partition);
   });
 }

@@ -8,11 +8,10 @@
 // 2. Sleep changes no message. A leader that wakes is first told of the last poll that it missed.
 #pragma once
 
-#include <map>
 #include <memory>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/primary/context.hpp"
 #include "protocols/replication/primary/fetch_session.hpp"
 #include "protocols/replication/primary/follower.hpp"
@@ -72,7 +71,7 @@ class Polls {
     PollReceiver receiver;
     Poll last;  // of the complete ones, that with the greatest serial
     Prompt prompt = Prompt::none;
-    std::set<PartitionId>
+    TreeSet<PartitionId>
         lagging;  // those that this node leads, and of which the peer lacks entries
   };
 
@@ -82,7 +81,7 @@ class Polls {
 
   Context& context_;
   std::vector<Replica>& replicas_;
-  std::map<NodeId, Peer> peers_;
+  TreeMap<NodeId, Peer> peers_;
   std::vector<PartitionId> awake_;
 };
 

@@ -1,12 +1,13 @@
 #include "protocols/replication/primary/replicas.hpp"
 
 #include <algorithm>
-#include <set>
 #include <type_traits>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/operator.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/audit/primary.hpp"
 #include "protocols/membership/departure.hpp"
 #include "protocols/node/dispatch.hpp"
@@ -86,7 +87,7 @@ class Replicas final : public Component, public RequestHandler {
     ask_to_register();
     ask_for_promotion();
     controller_.on_tick();
-    std::erase_if(held_, [&](const auto& each) {
+    algo::erase_if(held_, [&](const auto& each) {
       const Held& held = each.second;
       if (now - held.since < hold_for_) return false;
       if (held.request.operation == OperationKind::read) reply(held.client, held.request, {});
@@ -162,8 +163,8 @@ class Replicas final : public Component, public RequestHandler {
 
   void ask_for_promotion() {
     if (context_.env.now() - promotion_ordered_ > kPromotionTimeout) promotions_.clear();
-    std::erase_if(promotions_,
-                  [this](PartitionId p) { return replicas_[p.value].leader != nullptr; });
+    algo::erase_if(promotions_,
+                   [this](PartitionId p) { return replicas_[p.value].leader != nullptr; });
     for (const PartitionId p : promotions_) {
       if (!replicas_[p.value].follower || !context_.map().owns(context_.self, p)) continue;
       context_.for_controller.changes.push_back({.partition = p,
@@ -440,7 +441,7 @@ class Replicas final : public Component, public RequestHandler {
 
   template <class Item>
   [[nodiscard]] bool are_known(const std::vector<Item>& items) const {
-    return std::ranges::all_of(
+    return algo::all_of(
         items, [this](const Item& each) { return each.partition.value < replicas_.size(); });
   }
 
@@ -501,7 +502,7 @@ class Replicas final : public Component, public RequestHandler {
   // Data and its acknowledgements go by stream. What is periodic goes by datagram, so that it does
   // not wait behind a segment that was lost.
   void flush(bool is_periodic = false) {
-    std::erase_if(
+    algo::erase_if(
         held_, [this](const auto& each) { return route(each.second.client, each.second.request); });
     const ControllerRequest& request = context_.for_controller;
     if (request.registration || !request.changes.empty() || !request.ballots.empty())
@@ -514,7 +515,7 @@ class Replicas final : public Component, public RequestHandler {
       send(to, !is_periodic, fetch, context_.serial++);
     }
     for (auto& [to, batches] : std::exchange(context_.batches, {})) {
-      const bool has_data = std::ranges::any_of(
+      const bool has_data = algo::any_of(
           batches, [](const Batch& each) { return !each.entries.empty() || each.chunk; });
       const Prompt wanted = batches.empty() ? polls_.take_prompt(to.first) : Prompt::none;
       send(to, has_data, LogBatches{context_.self, std::move(batches), wanted}, ++answers_);
@@ -537,14 +538,14 @@ class Replicas final : public Component, public RequestHandler {
   Duration hold_for_;
   MonotonicTime cleanup_ordered_{};
   MonotonicTime promotion_ordered_{};
-  std::set<PartitionId> promotions_;  // ordered, and not yet carried out
+  TreeSet<PartitionId> promotions_;  // ordered, and not yet carried out
   MonotonicTime started_;
   std::uint64_t nonce_ = 0;
   std::vector<Replica> replicas_;
   Output output_;  // of the core that had the last input
   Polls polls_{context_, replicas_};
-  std::set<PartitionId> unsynced_;
-  std::map<ClientId, Held> held_;
+  TreeSet<PartitionId> unsynced_;
+  TreeMap<ClientId, Held> held_;
   std::uint32_t requests_ = 0;
   std::uint64_t answers_ = 0;
 };

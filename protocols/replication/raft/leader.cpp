@@ -1,6 +1,7 @@
 // How the leader of a partition brings its group's configuration in line with the map.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "protocols/replication/raft/replicas.hpp"
 
@@ -122,10 +123,10 @@ bool Replicas::promote_owners(PartitionId partition, const raft::Core& core) {
 bool Replicas::follow_preference(PartitionId partition, const raft::Core& core) {
   if (layout_.of(self_).is_preferred) return true;
   std::vector<NodeId> preferred = map().owners_of(partition);
-  std::erase_if(preferred, [this](NodeId node) { return !layout_.of(node).is_preferred; });
+  algo::erase_if(preferred, [this](NodeId node) { return !layout_.of(node).is_preferred; });
   if (preferred.empty()) return true;
   // An evicted node receives no maps, so it would have to give the leadership back.
-  std::erase_if(preferred, [&](NodeId node) {
+  algo::erase_if(preferred, [&](NodeId node) {
     return !core.is_current(node) || cluster_.state().find(node) == nullptr;
   });
   // Writes stop during a transfer, so one that fails is not repeated at once.

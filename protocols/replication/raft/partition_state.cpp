@@ -1,13 +1,13 @@
 #include "protocols/replication/raft/partition_state.hpp"
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/hash.hpp"
 #include "model/mutant.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::replication::groups {
 
@@ -25,7 +25,7 @@ struct Note {
 struct Image {
   Position applied{};
   Epoch epoch{};
-  std::map<std::uint64_t, std::string> sessions{};
+  TreeMap<std::uint64_t, std::string> sessions{};
   std::vector<Record> records{};  // ordered by key
   REJOIN_FIELDS(applied, epoch, sessions, records)
 };

@@ -18,12 +18,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/catch_up.hpp"
 #include "protocols/replication/raft/messages.hpp"
 #include "protocols/replication/raft/requests.hpp"
@@ -102,7 +101,7 @@ class Replicas final : public Component, public raft::GroupOwner {
   CatchUp catch_up_;
   Requests requests_;
   std::vector<Replica> replicas_;  // by partition
-  std::set<PartitionId> unsettled_;
+  TreeSet<PartitionId> unsettled_;
   bool is_raft_ready_ = false;
   bool has_begun_ = false;
   bool is_current_ = false;  // the cluster group has caught up since the start or the eviction

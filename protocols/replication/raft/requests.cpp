@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
+
 namespace rejoin::replication::groups {
 
 Requests::Requests(const ReplicationParts& parts, Env& env, const Settings& settings,
@@ -42,7 +44,7 @@ bool Requests::on_request(Address client, const ClientRequest& request) {
     serve(pending);
     return true;
   }
-  std::erase_if(pending_, [](const Pending& each) { return !each.is_open; });
+  algo::erase_if(pending_, [](const Pending& each) { return !each.is_open; });
   const PartitionId partition =
       cluster_.commons().of<RecentKeys>().partition_of(command->record.key, partitions_);
   pending_.push_back({.client = client,
@@ -94,7 +96,7 @@ NodeId Requests::next_hop(const Pending& pending, const raft::Core* core) const 
   const ClusterState& state = cluster_.state();
   if (pending.partition.value >= state.map->partition_count()) return {};
   std::vector<NodeId> owners = state.map->owners_of(pending.partition);
-  std::erase_if(owners, [&](NodeId node) { return node == self_ || state.find(node) == nullptr; });
+  algo::erase_if(owners, [&](NodeId node) { return node == self_ || state.find(node) == nullptr; });
   // Each try goes to another owner, because the first may be down.
   return owners.empty() ? NodeId{} : owners[pending.attempt % owners.size()];
 }

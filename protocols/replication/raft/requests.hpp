@@ -9,9 +9,9 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/raft/partition_state.hpp"
 #include "protocols/replication/replication.hpp"
 
@@ -42,7 +42,7 @@ class Requests final : public RequestHandler, public ApplyListener {
   [[nodiscard]] bool on_request(Address client, const ClientRequest& request) override;
   void on_applied(PartitionId partition, const Command& command, bool succeeded) override;
   // `reviewed`: the partitions for which a timer will call resume().
-  void audit(NodeBus& bus, const std::set<PartitionId>& reviewed) const;
+  void audit(NodeBus& bus, const TreeSet<PartitionId>& reviewed) const;
 
  private:
   struct Pending {

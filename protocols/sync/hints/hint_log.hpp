@@ -19,13 +19,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 
 #include "model/fields.hpp"
 #include "model/ids.hpp"
 #include "model/record.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/log/recovery.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/node/storage_use.hpp"
@@ -88,7 +88,7 @@ struct HintFormat {
 struct HintContent {
   std::uint64_t life = 0;
   std::uint64_t last = 0;  // number of the last entry
-  std::map<std::uint64_t, Hint> hints;
+  TreeMap<std::uint64_t, Hint> hints;
   std::optional<wal::Damage> damage;
 };
 [[nodiscard]] HintContent read_hints(ByteView file);
@@ -113,7 +113,7 @@ class HintLog {
   [[nodiscard]] bool ready() const { return ready_; }
   // Another number after hints were lost with their file. Ready.
   [[nodiscard]] std::uint64_t life() const { return life_; }
-  [[nodiscard]] const std::map<std::uint64_t, Hint>& hints() const { return hints_; }
+  [[nodiscard]] const TreeMap<std::uint64_t, Hint>& hints() const { return hints_; }
   [[nodiscard]] std::uint64_t durable_sequence() const {
     return durable_kept_ ? log_.synced() : last_;
   }
@@ -136,7 +136,7 @@ class HintLog {
   bool ready_ = false;
   std::uint64_t life_ = 0;
   std::uint64_t last_ = 0;
-  std::map<std::uint64_t, Hint> hints_;
+  TreeMap<std::uint64_t, Hint> hints_;
   wal::Log<HintFormat> log_{env_, kHintFile};
   RetainedBytes retained_{bus_.commons().of<StorageUse>()};
   std::uint64_t fresh_bytes_ = 0;  // of the file when it was last replaced

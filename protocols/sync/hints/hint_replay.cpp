@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/text/hint_ends.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/audit/node_audit.hpp"
 
 namespace rejoin::sync_detail {
@@ -196,7 +198,7 @@ void HintReplay::take_back_lent() {
 
 void HintReplay::drop_hopeless() {
   const bool checks_all = std::exchange(must_check_owners_, false);
-  std::map<std::uint64_t, std::string> gone;
+  TreeMap<std::uint64_t, std::string> gone;
   for (const auto& [kept, seq] : by_age_) {
     std::optional<std::string> why = hopeless(log_.hints().at(seq));
     if (!why && !checks_all) break;
@@ -231,7 +233,7 @@ std::vector<NodeId> HintReplay::owners_of(const Key& key) const {
 
 bool HintReplay::owns(NodeId node, const Key& key) const {
   const std::vector<NodeId> owners = owners_of(key);
-  return std::find(owners.begin(), owners.end(), node) != owners.end();
+  return algo::find(owners, node) != owners.end();
 }
 
 // None: nobody who is to have it is a member.
@@ -241,9 +243,8 @@ std::vector<NodeId> HintReplay::targets_of(const Hint& hint) const {
     return {hint.owner};
   }
   const std::vector<NodeId> owners = owners_of(hint.record.key);
-  const bool all_members = std::all_of(owners.begin(), owners.end(), [this](NodeId owner) {
-    return context_.member(owner) != nullptr;
-  });
+  const bool all_members =
+      algo::all_of(owners, [this](NodeId owner) { return context_.member(owner) != nullptr; });
   return all_members ? owners : std::vector<NodeId>{};
 }
 
@@ -290,7 +291,7 @@ void HintReplay::pump() {
 
 bool HintReplay::probe(NodeId owner, const std::vector<NodeId>& targets) {
   Line& line = lines_[owner];
-  const auto doubted = std::ranges::find_if(targets, [&](NodeId target) {
+  const auto doubted = algo::find_if(targets, [&](NodeId target) {
     return target == line.silent || (target == owner && line.probing);
   });
   if (doubted == targets.end()) return false;
@@ -423,9 +424,8 @@ bool HintReplay::is_for_owner(const Hint& hint) const {
 }
 
 bool HintReplay::idle() const {
-  return in_flight_.empty() && std::all_of(lines_.begin(), lines_.end(), [](const auto& line) {
-           return line.second.waiting.empty();
-         });
+  return in_flight_.empty() &&
+         algo::all_of(lines_, [](const auto& line) { return line.second.waiting.empty(); });
 }
 
 void HintReplay::take_back(std::uint64_t seq) {
@@ -468,8 +468,8 @@ void HintReplay::arm() {
   if (idle()) return context_.env.arm(kHintTimer, context_.env.now() + lifetime());
   MonotonicTime next = std::max(next_round_, context_.env.now());
   for (const auto& [seq, sent] : in_flight_) next = std::min(next, sent.deadline);
-  const bool more = std::any_of(lines_.begin(), lines_.end(),
-                                [](const auto& line) { return line.second.may_be_sent(); });
+  const bool more =
+      algo::any_of(lines_, [](const auto& line) { return line.second.may_be_sent(); });
   if (more && in_flight_.size() < context_.page(kInFlightMax) && !permit_.is_awaited())
     next = std::min(next, may_send_);
   context_.env.arm(kHintTimer, next);

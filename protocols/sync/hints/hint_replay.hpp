@@ -20,12 +20,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/membership/absences.hpp"
 #include "protocols/node/send_window.hpp"
 #include "protocols/sync/context.hpp"
@@ -82,14 +81,14 @@ class HintReplay final : public HintKeeper {
  private:
   // What is kept for one owner.
   struct Line {
-    std::set<std::uint64_t> waiting;       // to be sent
-    std::map<Key, std::uint64_t> newest;   // of each key, kept or under way
+    TreeSet<std::uint64_t> waiting;        // to be sent
+    TreeMap<Key, std::uint64_t> newest;    // of each key, kept or under way
     std::optional<MonotonicTime> missing;  // since when nothing was heard of it
     bool reachable = false;
-    bool is_overdue = false;       // it is heard, but does not answer hints: one at a time
-    bool probing = false;          // it is only hoped to be reachable
-    std::set<std::uint64_t> lent;  // others own their keys now, and have them or are no members
-    bool refused = false;          // it has another map than this node, or had
+    bool is_overdue = false;      // it is heard, but does not answer hints: one at a time
+    bool probing = false;         // it is only hoped to be reachable
+    TreeSet<std::uint64_t> lent;  // others own their keys now, and have them or are no members
+    bool refused = false;         // it has another map than this node, or had
     std::size_t under_way = 0;
     NodeId silent;  // it left one of these hints unanswered, and has not answered a probe since
     std::uint32_t early_probes = 0;  // the number of the last probe before `silent` was set
@@ -102,7 +101,7 @@ class HintReplay final : public HintKeeper {
   };
   struct Sent {
     NodeId owner;
-    std::set<NodeId> targets;   // that have not answered yet
+    TreeSet<NodeId> targets;    // that have not answered yet
     bool to_owner = true;       // false: to those who own its key in its place
     std::uint64_t own_seq = 0;  // of this node's store, when it is one of them
     MonotonicTime deadline{};
@@ -140,18 +139,18 @@ class HintReplay final : public HintKeeper {
   SyncContext& context_;
   HintOptions options_;
   HintLog log_;
-  std::map<NodeId, Line> lines_;
-  std::map<NodeId, MonotonicTime> last_heard_;
+  TreeMap<NodeId, Line> lines_;
+  TreeMap<NodeId, MonotonicTime> last_heard_;
   Absences absences_{options_.window};
   NodeId last_served_;
-  std::map<std::uint64_t, Sent> in_flight_;
-  std::set<std::uint64_t> held_elsewhere_;           // by those who owned the key meanwhile
-  std::map<std::uint64_t, std::uint32_t> attempts_;  // of hints that were sent before
+  TreeMap<std::uint64_t, Sent> in_flight_;
+  TreeSet<std::uint64_t> held_elsewhere_;           // by those who owned the key meanwhile
+  TreeMap<std::uint64_t, std::uint32_t> attempts_;  // of hints that were sent before
   MonotonicTime may_send_{};
   MonotonicTime next_round_{};
   Permit permit_;
-  std::map<NodeId, std::uint32_t> probes_;  // by owner
-  std::set<std::pair<WallTime::rep, std::uint64_t>> by_age_;
+  TreeMap<NodeId, std::uint32_t> probes_;  // by owner
+  TreeSet<std::pair<WallTime::rep, std::uint64_t>> by_age_;
   bool must_check_owners_ = true;  // otherwise only age can have made a hint hopeless
 };
 
@@ -171,8 +170,8 @@ class HintTaker {
   SyncContext& context_;
   Outbox answers_{context_};  // while it is full, hints are left unanswered
   // Those that arrived while the store was loading, by sender and sequence.
-  std::map<std::pair<Address, std::uint64_t>, HintDelivery> early_;
-  std::map<std::pair<Address, NodeId>, HintProbe> early_probes_;
+  TreeMap<std::pair<Address, std::uint64_t>, HintDelivery> early_;
+  TreeMap<std::pair<Address, NodeId>, HintProbe> early_probes_;
 };
 
 }  // namespace rejoin::sync_detail

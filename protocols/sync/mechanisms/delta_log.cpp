@@ -1,5 +1,6 @@
 // Log shipping between equal peers: a replica asks for the changes since its position in the
 // source's log, and takes a full copy if the source no longer has them (delta_keeper.hpp).
+#include "model/algo.hpp"
 #include "protocols/sync/anti_entropy.hpp"
 
 #include "protocols/sync/transfer/delta_keeper.hpp"
@@ -28,7 +29,7 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 std::vector<ParamSpec> params() {
   std::vector<ParamSpec> out = anti_entropy_params("5s");
   // A replica pulls from a log. Its own changes reach the others when they pull.
-  std::erase_if(out, [](const ParamSpec& param) { return param.name == "direction"; });
+  algo::erase_if(out, [](const ParamSpec& param) { return param.name == "direction"; });
   out.push_back(param_spec("backlog", ParamType::size, "1MiB",
                            "size of the recent changes that a node keeps for each partition; a "
                            "replica that is further behind takes a full copy")

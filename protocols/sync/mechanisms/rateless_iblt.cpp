@@ -1,4 +1,5 @@
 // Anti-entropy by rateless invertible Bloom lookup tables (protocols/reconcile/sketch.hpp).
+#include "model/algo.hpp"
 #include "protocols/sync/anti_entropy.hpp"
 #include "protocols/sync/transfer/compare_messages.hpp"
 
@@ -71,8 +72,8 @@ class Symbols final : public AntiEntropy {
   }
   void on_timer(std::uint64_t number) override {
     if (number != kSnapshotTimer) return AntiEntropy::on_timer(number);
-    std::erase_if(snapshots_,
-                  [this](const Snapshot& each) { return each.expires <= manager().now(); });
+    algo::erase_if(snapshots_,
+                   [this](const Snapshot& each) { return each.expires <= manager().now(); });
     if (!snapshots_.empty()) manager().arm(*this, kSnapshotTimer, snapshots_.front().expires);
   }
 
@@ -94,7 +95,7 @@ class Symbols final : public AntiEntropy {
     const SyncOptions& options = manager().options();
     const MonotonicTime expires = manager().now() + options.fetch_timeout * options.fetch_attempts;
     if (snapshots_.empty()) manager().arm(*this, kSnapshotTimer, expires);
-    const auto at = std::ranges::find_if(snapshots_, [&](const Snapshot& each) {
+    const auto at = algo::find_if(snapshots_, [&](const Snapshot& each) {
       return each.peer == from && each.partition == head.partition;
     });
     if (at != snapshots_.end() && at->repair == head.repair) {

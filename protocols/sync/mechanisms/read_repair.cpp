@@ -1,6 +1,6 @@
 // Read repair: what a read finds to differ between replicas is mended where it differs.
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "protocols/sync/promises.hpp"
 #include "protocols/sync/sync_manager.hpp"
 
@@ -26,7 +26,7 @@ std::string refuses(const NodeOptions& options, const Params& params) {
 bool newcomers_are_repaired(const Terms& terms, const Params& /*params*/) {
   constexpr std::string_view kRepaired = "no-stale-read-after-repair";
   const auto& mechanisms = terms.node.sync.mechanisms;
-  return std::any_of(mechanisms.begin(), mechanisms.end(), [&](const auto& each) {
+  return algo::any_of(mechanisms, [&](const auto& each) {
     const MechanismSpec* const spec = Mechanisms::find(each.name);
     return spec != nullptr && promises(*spec, kRepaired, terms, each.params);
   });

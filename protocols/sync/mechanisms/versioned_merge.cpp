@@ -1,5 +1,6 @@
 // Versioned merge: a node that returns compares versions key by key, fetches what is newer there
 // and gives what is newer here.
+#include "model/algo.hpp"
 #include "protocols/sync/anti_entropy.hpp"
 
 namespace rejoin::sync::versioned_merge {
@@ -25,7 +26,7 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 
 std::vector<ParamSpec> params() {
   std::vector<ParamSpec> out = anti_entropy_params("0s");
-  ParamSpec& direction = *std::ranges::find(out, "direction", &ParamSpec::name);
+  ParamSpec& direction = *algo::find(out, "direction", &ParamSpec::name);
   direction.choices.emplace_back("local-keys");
   direction.help =
       "`pull` fetches the records that this node lacks; `push` sends those that the peer lacks; "

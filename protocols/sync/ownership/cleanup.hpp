@@ -7,10 +7,9 @@
 //    empty answer for a complete one.
 #pragma once
 
-#include <map>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/sync/ownership/gate_keeper.hpp"
 #include "protocols/sync/transfer/delta_keeper.hpp"
 
@@ -39,9 +38,9 @@ class Cleanup {
   bool is_ordered_ = false;
   bool owners_fetch_ = false;
   std::uint64_t round_ = 0;
-  Epoch epoch_;                                             // of the map when the round began
-  std::map<PartitionId, std::vector<NodeId>> unconfirmed_;  // the owners that have not reported
-  std::set<PartitionId> released_;
+  Epoch epoch_;                                            // of the map when the round began
+  TreeMap<PartitionId, std::vector<NodeId>> unconfirmed_;  // the owners that have not reported
+  TreeSet<PartitionId> released_;
 };
 
 }  // namespace rejoin::sync_detail

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin::sync_detail {
@@ -239,14 +240,13 @@ void GateKeeper::close(PartitionId partition) {
 }
 
 bool GateKeeper::any_repairs_on_return(const Owned& owned) const {
-  return std::any_of(mechanisms_.begin(), mechanisms_.end(), [&owned](const auto& mechanism) {
-    return mechanism->repairs_on_return(owned);
-  });
+  return algo::any_of(
+      mechanisms_, [&owned](const auto& mechanism) { return mechanism->repairs_on_return(owned); });
 }
 
 bool GateKeeper::any_repairs_on_change() const {
-  return std::any_of(mechanisms_.begin(), mechanisms_.end(),
-                     [](const auto& mechanism) { return mechanism->repairs_on_change(); });
+  return algo::any_of(mechanisms_,
+                      [](const auto& mechanism) { return mechanism->repairs_on_change(); });
 }
 
 }  // namespace rejoin::sync_detail

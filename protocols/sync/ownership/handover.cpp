@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/mutant.hpp"
 #include "protocols/node/move_sources.hpp"
 
@@ -67,8 +68,8 @@ void Handover::on_cluster_changed() {
     return !context_.is_incoming(each.first) ||
            context_.map().changed_at(each.first) != each.second;
   };
-  std::erase_if(copied_, is_over);
-  std::erase_if(from_others_, is_over);
+  algo::erase_if(copied_, is_over);
+  algo::erase_if(from_others_, is_over);
   if (context_.map().moves.empty()) return;
   copy_after(kSourcesReady);
   report();

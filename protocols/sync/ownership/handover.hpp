@@ -7,9 +7,7 @@
 // 3. Copies do not depend on the sync mechanisms. Those run when the node has become an owner.
 #pragma once
 
-#include <map>
-#include <set>
-
+#include "model/tree_map.hpp"
 #include "protocols/sync/repair_queue.hpp"
 
 namespace rejoin::sync_detail {
@@ -41,9 +39,9 @@ class Handover {
   bool is_busy_ = true;  // the file is being read or written
   Epoch writing_;
   bool is_armed_ = false;
-  std::set<PartitionId> copying_;
-  std::map<PartitionId, Epoch> from_others_;  // moves whose first source has lost data
-  std::map<PartitionId, Epoch> copied_;
+  TreeSet<PartitionId> copying_;
+  TreeMap<PartitionId, Epoch> from_others_;  // moves whose first source has lost data
+  TreeMap<PartitionId, Epoch> copied_;
 };
 
 }  // namespace rejoin::sync_detail

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/params.hpp"
 
 namespace rejoin::sync_detail {
@@ -81,7 +82,7 @@ Turn StateFile::read(const IoDone& done) {
 
 void StateFile::vouch(std::uint64_t life, const std::vector<bool>& held) {
   std::string signs;
-  if (std::find(held.begin(), held.end(), false) != held.end()) {
+  if (algo::find(held, false) != held.end()) {
     for (const bool each : held) signs.push_back(each ? kHeld : kNotHeld);
   }
   if (whole_life_ == life && held_ == signs) return;

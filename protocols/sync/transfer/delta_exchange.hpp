@@ -1,8 +1,7 @@
 // The asking side of a catch-up from a source's backlog, from this node's position in it.
 #pragma once
 
-#include <set>
-
+#include "model/tree_map.hpp"
 #include "protocols/sync/transfer/delta_keeper.hpp"
 
 namespace rejoin::sync_detail {
@@ -35,7 +34,7 @@ class DeltaExchange final : public Exchange {
   DeltaKeeper& deltas_;
   DeltaRequest request_;
   std::uint32_t step_ = 0;
-  std::set<Key> differing_;  // listed by the source, and not the same here
+  TreeSet<Key> differing_;  // listed by the source, and not the same here
 };
 
 }  // namespace rejoin::sync_detail

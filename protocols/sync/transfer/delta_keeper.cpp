@@ -1,11 +1,11 @@
 #include "protocols/sync/transfer/delta_keeper.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string>
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/log/recovery.hpp"
 #include "protocols/sync/transfer/chunk_room.hpp"
 
@@ -122,7 +122,7 @@ std::uint64_t DeltaKeeper::answer(const DeltaRequest& request, DeltaReply& reply
   reply.until = std::max(after, std::min(request.until.value_or(backlog.head()), backlog.head()));
   std::uint64_t durable_at = id_logged_at_;
   ChunkRoom room(request.chunk_bytes);
-  std::set<Key> keys;
+  TreeSet<Key> keys;
   // A key is sent even if it changes again later, because a power loss can undo the later change.
   const auto visit = [&](const Key& key) {
     const std::optional<Record> record = store.get(partition, key);

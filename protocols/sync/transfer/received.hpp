@@ -2,10 +2,11 @@
 #pragma once
 
 #include <algorithm>
-#include <map>
 #include <span>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/reconcile/items.hpp"
 #include "protocols/sync/messages.hpp"
 
@@ -28,7 +29,7 @@ class Received {
     for (; at != digests_.end() && request.known.size() < limit; ++at)
       request.known.push_back(at->second);
     if (at != digests_.end()) request.until = std::prev(at)->first;
-    std::ranges::stable_sort(request.known);
+    algo::stable_sort(request.known);
   }
 
   [[nodiscard]] std::vector<std::uint64_t> digests_of(std::span<const Key> keys) const {
@@ -36,12 +37,12 @@ class Received {
     for (const Key& key : keys) {
       if (const auto at = digests_.find(key); at != digests_.end()) out.push_back(at->second);
     }
-    std::ranges::stable_sort(out);
+    algo::stable_sort(out);
     return out;
   }
 
  private:
-  std::map<Key, std::uint64_t> digests_;
+  TreeMap<Key, std::uint64_t> digests_;
 };
 
 }  // namespace rejoin::sync_detail

@@ -20,12 +20,11 @@
 
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/sync/context.hpp"
 #include "protocols/sync/sync_manager.hpp"
 #include "protocols/sync/transfer/compare_messages.hpp"
@@ -137,7 +136,7 @@ class SourceClient {
     std::function<void()> on_success;
     std::vector<Key> wanted;   // of the source, ascending
     std::size_t pulled = 0;    // of these
-    std::set<Key> offered;     // to the source
+    TreeSet<Key> offered;      // to the source
     std::vector<Record> sent;  // of these, by the open request
 
     void drop_exchange() {
@@ -207,10 +206,10 @@ class SourceClient {
   SyncContext& context_;
   SourceListener& listener_;
   SyncManager::FetchFunction fetch_;
-  std::map<SessionKey, Session> sessions_;
-  std::map<TimerId, SessionKey> by_timer_;
-  std::map<std::uint64_t, Turns> turns_;  // by repair, until cancel()
-  std::uint64_t questions_ = 0;           // probes and copies so far
+  TreeMap<SessionKey, Session> sessions_;
+  TreeMap<TimerId, SessionKey> by_timer_;
+  TreeMap<std::uint64_t, Turns> turns_;  // by repair, until cancel()
+  std::uint64_t questions_ = 0;          // probes and copies so far
   std::uint64_t comparisons_ = 0;
   std::uint64_t calls_ = 0;
   std::uint64_t exchanges_ = 0;

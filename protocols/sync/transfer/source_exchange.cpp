@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "protocols/sync/transfer/source_client.hpp"
 
@@ -14,7 +15,7 @@ namespace {
 // Sorts the lists. A key that is in several of them differs.
 void normalize(reconcile::Differences& found) {
   const auto sort = [](std::vector<Key>& keys) {
-    if (!std::ranges::is_sorted(keys)) std::ranges::stable_sort(keys);
+    if (!std::ranges::is_sorted(keys)) algo::stable_sort(keys);
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
   };
   sort(found.missing_here);
@@ -25,8 +26,8 @@ void normalize(reconcile::Differences& found) {
   const auto differs = [&found](const Key& key) {
     return std::ranges::binary_search(found.different, key);
   };
-  std::erase_if(found.missing_here, differs);
-  std::erase_if(found.missing_there, differs);
+  algo::erase_if(found.missing_here, differs);
+  algo::erase_if(found.missing_there, differs);
 }
 
 }  // namespace

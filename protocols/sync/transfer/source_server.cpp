@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/mutant.hpp"
 #include "protocols/sync/transfer/chunk_room.hpp"
 #include "protocols/sync/transfer/received.hpp"
@@ -124,7 +125,7 @@ bool SourceServer::on_merkle(Address from, const MerkleAsk& ask) {
   trees_.begin_comparison(ask.head.partition, from, ask.head.repair);
   const MonotonicTime ready = trees_.ready_at(ask.head.partition);
   if (ready > context_.env.now()) {
-    const auto again = std::find_if(early_.begin(), early_.end(), [&](const Early& each) {
+    const auto again = algo::find_if(early_, [&](const Early& each) {
       return each.from == from && each.ask.head.repair == ask.head.repair &&
              each.ask.head.step == ask.head.step;
     });

@@ -15,9 +15,9 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 
+#include "model/tree_map.hpp"
 #include "protocols/reconcile/leaf_index.hpp"
 #include "protocols/reconcile/merkle_exchange.hpp"
 #include "protocols/sync/context.hpp"
@@ -72,9 +72,9 @@ class TreeKeeper {
 
   SyncContext& context_;
   std::optional<TreeOptions> options_;
-  std::map<PartitionId, Kept> trees_;
-  std::map<PartitionId, MonotonicTime> scans_;  // to when they end
-  std::map<std::pair<PartitionId, Address>, std::uint64_t> last_repairs_;
+  TreeMap<PartitionId, Kept> trees_;
+  TreeMap<PartitionId, MonotonicTime> scans_;  // to when they end
+  TreeMap<std::pair<PartitionId, Address>, std::uint64_t> last_repairs_;
 };
 
 }  // namespace rejoin::sync_detail

@@ -6,9 +6,11 @@
 #include <array>
 #include <cstdlib>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/advice/limits.hpp"
 #include "reports/comparison/advice/risk.hpp"
 #include "reports/comparison/breakdown.hpp"
@@ -70,7 +72,7 @@ std::string by_ranges(const std::vector<Recommendation>& all) {
 // Values by label, with the labels in the order in which they first appear.
 using Group = std::pair<std::string, std::vector<std::string>>;
 void add_to_group(std::vector<Group>& groups, const std::string& label, std::string value) {
-  auto at = std::ranges::find(groups, label, &Group::first);
+  auto at = algo::find(groups, label, &Group::first);
   if (at == groups.end()) at = groups.insert(at, {label, {}});
   at->second.push_back(std::move(value));
 }
@@ -99,7 +101,7 @@ constexpr Harm kHarms[] = {{"not served", {"failed_operations", ""}},
 std::vector<Harm> harms_without(const std::vector<Requirement>& limits) {
   std::vector<Harm> out;
   for (Harm harm : kHarms) {
-    if (std::ranges::count(limits, harm.metrics.front(), &Requirement::metric) != 0) {
+    if (algo::count(limits, harm.metrics.front(), &Requirement::metric) != 0) {
       if (std::string_view(harm.metrics.back()).empty()) continue;
       harm.title = "stale or missing";
     }
@@ -191,7 +193,7 @@ Promises promises_of(const Analysis& analysis, const RankedCandidate& candidate)
 // Empty unless costs within 1% were ordered by something else.
 std::string tie_words(const Goal& goal, const Recommendation& condition) {
   std::string out;
-  std::set<std::int64_t> costs;
+  TreeSet<std::int64_t> costs;
   for (const RankedCandidate& each : condition.candidates) {
     if (!each.tie_cost) continue;
     costs.insert(*each.tie_cost);
@@ -315,13 +317,13 @@ std::string costs_sentence(const Recommendations& all) {
   if (all.scale == 1)
     return all.incidents.empty() ? "Costs are medians." : "Costs are means over the incidents.";
   const auto is_refuted = [](const Recommendation& condition) {
-    return std::ranges::any_of(condition.candidates, [](const RankedCandidate& each) {
+    return algo::any_of(condition.candidates, [](const RankedCandidate& each) {
       return each.rank != CandidateRank::disqualified && each.is_refuted();
     });
   };
   return fmt::format(
       "Estimates are medians of runs with 1 in {} keys, scaled up.{}", all.scale,
-      std::ranges::any_of(all.conditions, is_refuted)
+      algo::any_of(all.conditions, is_refuted)
           ? " One is off by over 25%, so the ranking may be wrong; lower preload.scale."
           : "");
 }
@@ -391,7 +393,7 @@ std::string candidates_caption(const ComparisonRecord& record) {
 std::vector<std::string> why_sentences(const ComparisonRecord& record, bool once) {
   const Recommendations& all = record.recommendations;
   std::vector<std::string> out;
-  std::set<std::string> explained;
+  TreeSet<std::string> explained;
   for (const Recommendation& condition : all.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
       for (std::size_t i = 0; i < each.parts().size(); ++i) {
@@ -463,19 +465,19 @@ std::vector<std::string> advice_warnings(const ComparisonRecord& record) {
       const bool is_confirmed =
           record.at_full_size(each.strategy, each.cell) != nullptr ||
           (record.stopped.empty() &&
-           std::ranges::count(record.confirmations, each.strategy, &Confirmation::strategy) != 0);
+           algo::count(record.confirmations, each.strategy, &Confirmation::strategy) != 0);
       if (each.doubt.empty() || is_confirmed) continue;
       std::string doubt = fmt::format("The rank of {} is uncertain, because at full size {}.",
                                       each.name, each.doubt);
-      if (std::ranges::count(out, doubt) == 0) out.push_back(std::move(doubt));
+      if (algo::count(out, doubt) == 0) out.push_back(std::move(doubt));
     }
   }
   std::vector<std::string> overloaded;
   std::string first;
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     const auto runs = runs_of(record, s, {});
-    const auto run = std::ranges::find_if(
-        runs, [](const auto& each) { return !each.details.missed_rate.empty(); });
+    const auto run =
+        algo::find_if(runs, [](const auto& each) { return !each.details.missed_rate.empty(); });
     if (run == runs.end()) continue;
     if (overloaded.empty()) first = run->details.missed_rate;
     overloaded.push_back(record.strategies[s]);

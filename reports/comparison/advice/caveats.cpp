@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/advice/risk.hpp"
 #include "reports/comparison/words.hpp"
 #include "reports/shell_word.hpp"
@@ -26,7 +26,7 @@ using Results = std::vector<HazardResult>;
 constexpr std::size_t kNamedMax = 3;
 
 std::size_t count_of(const Results& results, Result outcome) {
-  return static_cast<std::size_t>(std::ranges::count(results, outcome, &HazardResult::outcome));
+  return static_cast<std::size_t>(algo::count(results, outcome, &HazardResult::outcome));
 }
 
 std::size_t survived_in(const Results& results) {
@@ -34,7 +34,7 @@ std::size_t survived_in(const Results& results) {
 }
 
 Results only(Results results, const auto& is_wanted) {
-  std::erase_if(results, std::not_fn(is_wanted));
+  algo::erase_if(results, std::not_fn(is_wanted));
   return results;
 }
 
@@ -78,9 +78,9 @@ std::string score_of(const AttackedCandidate& candidate) {
 Results own_harms(const ComparisonRecord& record, const AttackedCandidate& candidate) {
   Results out = only(candidate.results, [&record](const HazardResult& each) {
     return each.outcome == Result::harmed &&
-           std::ranges::count(record.caveats.shared, each.name, &SharedHazard::name) == 0;
+           algo::count(record.caveats.shared, each.name, &SharedHazard::name) == 0;
   });
-  if (out.size() > kNamedMax) std::ranges::stable_sort(out, std::greater(), &HazardResult::harm);
+  if (out.size() > kNamedMax) algo::stable_sort(out, std::greater(), &HazardResult::harm);
   return out;
 }
 
@@ -98,10 +98,9 @@ std::string untested_sentence(const AttackedCandidate& candidate) {
     const auto has_first_reason = [&untested](const HazardResult& each) {
       return each.detail == untested.front().detail;
     };
-    out = fmt::format(
-        "{} ({}{})", some_of(names_of(untested), kNamedMax, "and"),
-        std::ranges::all_of(untested, has_first_reason) ? "" : untested.front().name + ": ",
-        untested.front().detail);
+    out = fmt::format("{} ({}{})", some_of(names_of(untested), kNamedMax, "and"),
+                      algo::all_of(untested, has_first_reason) ? "" : untested.front().name + ": ",
+                      untested.front().detail);
   }
   if (candidate.is_external) append_item(out, kUntestedExpiry, "; ");
   return out.empty() ? out : " Not tested: " + out + ".";
@@ -133,16 +132,16 @@ std::string sentence_of(const ComparisonRecord& record, const Attack& attack) {
 
 // Says how the winners can survive a hazard that harms them all.
 std::string remedy_sentence(const ComparisonRecord& record, const std::string& hazard) {
-  std::map<std::string, std::vector<std::string>> cured;  // by flags
+  TreeMap<std::string, std::vector<std::string>> cured;  // by flags
   std::string usual;
   for (const Attack& attack : record.caveats.attacks) {
-    const auto result = std::ranges::find(attack.winner.results, hazard, &HazardResult::name);
+    const auto result = algo::find(attack.winner.results, hazard, &HazardResult::name);
     if (result == attack.winner.results.end()) continue;
     if (usual.empty()) usual = result->usual_remedy;
     if (result->remedy.empty()) continue;
     std::vector<std::string>& names = cured[remedy_flags(*result)];
     const std::string label = attacked_label(record, attack, attack.winner);
-    if (std::ranges::count(names, label) == 0) names.push_back(label);
+    if (algo::count(names, label) == 0) names.push_back(label);
   }
   if (cured.empty())
     return usual.empty() ? "No remedy is known."
@@ -158,7 +157,7 @@ std::string shared_words(const ComparisonRecord& record, const SharedHazard& haz
   const std::string title = hazard.title.empty() ? "the hazard " + hazard.name : hazard.title;
   if (!hazard.detail.empty()) return title + " (" + hazard.detail + ")";
   const Attack& first = record.caveats.attacks.front();
-  const auto result = std::ranges::find(first.winner.results, hazard.name, &HazardResult::name);
+  const auto result = algo::find(first.winner.results, hazard.name, &HazardResult::name);
   return fmt::format("{} ({}: {})", title, attacked_label(record, first, first.winner),
                      result->detail);
 }
@@ -186,7 +185,7 @@ std::vector<std::string> hazard_sentences(const ComparisonRecord& record) {
     for (const Attack& attack : record.caveats.attacks) {
       if (caveat_words::own_harms(record, attack.winner).empty() == is_harmed) continue;
       std::string sentence = caveat_words::sentence_of(record, attack);
-      if (std::ranges::count(out, sentence) == 0) out.push_back(std::move(sentence));
+      if (algo::count(out, sentence) == 0) out.push_back(std::move(sentence));
     }
   }
   return out;
@@ -197,12 +196,12 @@ std::vector<std::string> shared_hazard_sentences(const ComparisonRecord& record)
   std::vector<std::pair<std::string, std::vector<std::string>>> groups;
   for (const SharedHazard& hazard : record.caveats.shared) {
     const std::string remedy = caveat_words::remedy_sentence(record, hazard.name);
-    auto group = std::ranges::find(groups, remedy, [](const auto& each) { return each.first; });
+    auto group = algo::find(groups, remedy, [](const auto& each) { return each.first; });
     if (group == groups.end()) group = groups.insert(group, {remedy, {}});
     group->second.push_back(caveat_words::shared_words(record, hazard));
   }
   const bool all_qualify =
-      std::ranges::all_of(record.recommendations.conditions, [](const Recommendation& each) {
+      algo::all_of(record.recommendations.conditions, [](const Recommendation& each) {
         return each.candidates.back().rank != CandidateRank::disqualified;
       });
   return texts_of(groups, [all_qualify](const auto& each) {
@@ -231,7 +230,7 @@ std::vector<std::string> assumption_sentences(const ComparisonRecord& record) {
 Table hazards_table(const ComparisonRecord& record) {
   Table out;
   out.columns = {{"candidate"}, {"hazard"}, {"result"}};
-  std::set<std::pair<std::size_t, std::size_t>> shown;
+  TreeSet<std::pair<std::size_t, std::size_t>> shown;
   const auto add = [&](const Attack& attack, const AttackedCandidate& candidate) {
     if (!shown.emplace(candidate.strategy, candidate.cell).second) return;
     const std::string label = attacked_label(record, attack, candidate);
@@ -259,7 +258,7 @@ std::string hazard_command(const ComparisonRecord& record, const AttackedCandida
 
 std::vector<NextCommand> risk_commands(const ComparisonRecord& record) {
   std::vector<NextCommand> out;
-  std::set<std::string> names;
+  TreeSet<std::string> names;
   for (const Attack& attack : record.caveats.attacks) {
     const AttackedCandidate& winner = attack.winner;
     for (const bool is_of_search : {true, false}) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "model/algo.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
@@ -31,7 +32,7 @@ std::span<const ComparedRun> deciding_runs(const ComparisonRecord& record,
 
 std::vector<Requirement> stated_limits(const Goal& goal) {
   std::vector<Requirement> out = goal.require;
-  std::erase_if(out, [](const Requirement& each) { return each.is_default; });
+  algo::erase_if(out, [](const Requirement& each) { return each.is_default; });
   return out;
 }
 
@@ -60,8 +61,7 @@ Cell limit_cell(const ComparisonRecord& record, const RankedCandidate& candidate
   const bool is_met = value && margin_to(limit, *value) >= 0;
   const auto parts = candidate.parts();
   const bool is_only_late =
-      value == kNever && limit.at_most &&
-      std::ranges::all_of(parts, [&](const RankedCandidate& part) {
+      value == kNever && limit.at_most && algo::all_of(parts, [&](const RankedCandidate& part) {
         return worst_value(record, part, limit) != kNever ||
                (part.defeat && waits_for_pass(*part.defeat, witness_of(record, part)));
       });

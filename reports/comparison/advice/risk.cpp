@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::reports {
 
@@ -35,7 +36,7 @@ const char* verb_of(HazardHarm harm) {
 }
 
 void add_once(Words& words, const std::string& word) {
-  if (std::ranges::count(words, word) == 0) words.push_back(word);
+  if (algo::count(words, word) == 0) words.push_back(word);
 }
 
 // One harm in one hazard, or in the search if `hazard` is empty.
@@ -57,14 +58,14 @@ std::vector<Risk> risks_of(const ComparisonRecord& record, std::optional<std::si
     for (const HazardResult& each : attack.winner.results) {
       if (each.harm == HazardHarm::none) continue;
       const std::string hazard = each.is_of_search ? "" : each.name;
-      auto risk = std::ranges::find_if(out, [&](const Risk& other) {
+      auto risk = algo::find_if(out, [&](const Risk& other) {
         return other.harm == each.harm && other.hazard == hazard;
       });
       if (risk == out.end()) risk = out.insert(risk, {.harm = each.harm, .hazard = hazard});
       add_once(risk->winners, label);
     }
   }
-  std::ranges::stable_sort(out, std::greater(), &Risk::harm);
+  algo::stable_sort(out, std::greater(), &Risk::harm);
   return out;
 }
 
@@ -80,13 +81,14 @@ std::string places_of(Words hazards) {
 
 // `loses writes in the hazard fast-clock, and fails in a short search`
 std::string predicate_of(const std::vector<Risk>& risks, const Words& winners) {
-  std::map<HazardHarm, Words, std::greater<>> hazards;
+  TreeMap<HazardHarm, Words> hazards;
   for (const Risk& each : risks) {
     if (each.winners == winners) hazards[each.harm].push_back(each.hazard);
   }
   std::string out;
   std::size_t left = hazards.size();
-  for (const auto& [harm, names] : hazards) {
+  for (auto worst = hazards.rbegin(); worst != hazards.rend(); ++worst) {
+    const auto& [harm, names] = *worst;
     append_item(out, verb_of(harm) + (" in " + places_of(names)), --left == 0 ? ", and " : ", ");
   }
   return out;
@@ -97,7 +99,7 @@ bool is_unfinished(const ComparisonRecord& record, std::optional<std::size_t> co
   const std::vector<Recommendation>& all = record.recommendations.conditions;
   for (std::size_t i = 0; i < all.size() && !record.stopped.empty(); ++i) {
     if (condition.value_or(i) == i &&
-        std::cmp_less(std::ranges::count(record.caveats.attacks, i, &Attack::condition),
+        std::cmp_less(algo::count(record.caveats.attacks, i, &Attack::condition),
                       all[i].winners().size()))
       return true;
   }
@@ -111,7 +113,7 @@ std::string clause_of(const ComparisonRecord& record, std::optional<std::size_t>
   std::vector<Words> groups;
   std::string out;
   for (const Risk& each : risks) {
-    if (std::ranges::count(groups, each.winners) != 0) continue;
+    if (algo::count(groups, each.winners) != 0) continue;
     groups.push_back(each.winners);
     const bool is_one = each.winners.size() == 1;
     std::string subject = (is_one ? "" : "each of ") + join_words(each.winners);
@@ -142,7 +144,7 @@ std::string risk_words(const AttackedCandidate& candidate) {
 
 void add_risk_column(const ComparisonRecord& record, Table& table) {
   const std::vector<Recommendation>& conditions = record.recommendations.conditions;
-  std::map<std::size_t, std::string> risks;
+  TreeMap<std::size_t, std::string> risks;
   for (const Attack& attack : record.caveats.attacks) {
     const std::string words = risk_words(attack.winner);
     if (!words.empty() && attack.winner.name == conditions[attack.condition].best()->name)
@@ -163,7 +165,7 @@ std::string attacked_label(const ComparisonRecord& record, const Attack& attack,
   const auto differs = [&candidate](const AttackedCandidate& other) {
     return other.name == candidate.name && other.cell != candidate.cell;
   };
-  const bool is_ambiguous = std::ranges::any_of(record.caveats.attacks, [&](const Attack& each) {
+  const bool is_ambiguous = algo::any_of(record.caveats.attacks, [&](const Attack& each) {
     return differs(each.winner) || (each.alternative && differs(*each.alternative));
   });
   if (!is_ambiguous) return candidate.name;

@@ -2,11 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 #include "reports/shell_word.hpp"
 
 namespace rejoin::reports {
@@ -21,7 +20,7 @@ std::vector<CandidateSetting> varied_parameters(const ComparisonRecord& record,
   for (std::size_t i = 0; i < values.size(); ++i) {
     const VariedPath& varied = record.vary[i];
     if (varied.is_had_by(candidate.strategy) && !same_name(varied.path, kIncidentPath) &&
-        std::ranges::count(record.recommendations.paths, varied.path) == 0)
+        algo::count(record.recommendations.paths, varied.path) == 0)
       out.push_back({varied.path, values[i]});
   }
   return out;
@@ -47,7 +46,7 @@ std::string settings_of(const ComparisonRecord& record, const RankedCandidate& w
 std::vector<std::string> settings_sentences(const ComparisonRecord& record) {
   std::vector<std::string> out;
   if (record.candidate_settings.empty()) return out;
-  std::set<std::string> described;
+  TreeSet<std::string> described;
   for (const Recommendation& condition : record.recommendations.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
       if (each.rank <= CandidateRank::tied && described.insert(each.name).second)

@@ -5,10 +5,11 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
+#include "model/tree_map.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/check/own_checker.hpp"
 #include "sim/app/check/retelling.hpp"
@@ -67,8 +68,7 @@ std::string message_of(const std::string& file, const std::string& text,
 }
 
 bool is_of_a_model(const std::string& invariant) {
-  return std::ranges::count(history::Workloads::all(), invariant, &history::Workload::invariant) !=
-         0;
+  return algo::count(history::Workloads::all(), invariant, &history::Workload::invariant) != 0;
 }
 
 bool has_only_failed_changes(const formats::PlannedCheck& check) {
@@ -78,7 +78,7 @@ bool has_only_failed_changes(const formats::PlannedCheck& check) {
   };
   bool has_change = false;
   for (const history::Op& op : check.history.operations) {
-    if (std::ranges::none_of(op.micro_ops, changes)) continue;
+    if (algo::none_of(op.micro_ops, changes)) continue;
     if (op.outcome != history::Outcome::failed) return false;
     has_change = true;
   }
@@ -154,7 +154,7 @@ class FileCheck {
     if (!plan) return message_of(out_.file, *text, plan.error());
     plan_ = *std::move(plan);
     const auto is_open = [](const formats::PlannedCheck& each) { return each.model->is_open; };
-    if (!has_checker && options_.invariants.empty() && std::ranges::any_of(plan_.checks, is_open)) {
+    if (!has_checker && options_.invariants.empty() && algo::any_of(plan_.checks, is_open)) {
       return error_text("`" + out_.file + "` has custom operations, which need your own checker",
                         "--checked-by \"python3 check.py\"");
     }
@@ -168,7 +168,7 @@ class FileCheck {
   }
 
   void measure(const history::History& all) {
-    std::set<history::Datum> keys;
+    TreeSet<history::Datum> keys;
     for (const history::Op& op : all.operations) {
       for (const history::MicroOp& each : op.micro_ops) keys.insert(each.key);
     }
@@ -178,8 +178,7 @@ class FileCheck {
   }
 
   [[nodiscard]] bool is_wanted(const history::Workload& model) const {
-    return options_.invariants.empty() ||
-           std::ranges::count(options_.invariants, model.invariant) != 0;
+    return options_.invariants.empty() || algo::count(options_.invariants, model.invariant) != 0;
   }
 
   // An error if a flag would have no effect on this history.
@@ -209,10 +208,10 @@ class FileCheck {
     for (const std::string& name : options_.invariants) {
       const bool fits_keys = !is_of_a_model(name) || name == "linearizable" ||
                              name == "counters-add-up" || name == "sets-keep-elements";
-      if (std::ranges::count(invariants, name) != 0 || (fits_keys && is_of_keys_)) continue;
+      if (algo::count(invariants, name) != 0 || (fits_keys && is_of_keys_)) continue;
       return reject("--check " + name, "its invariant: " + join(invariants));
     }
-    if (!has_times_ && std::ranges::count(options_.invariants, "bounded-staleness") != 0) {
+    if (!has_times_ && algo::count(options_.invariants, "bounded-staleness") != 0) {
       return error_text("`" + out_.file + "` has no times, and bounded-staleness is about time",
                         "no-stale-read needs none");
     }
@@ -247,7 +246,7 @@ class FileCheck {
     }
     if (!report.violations.empty() && check.params.has("reads") &&
         check.params.get<std::string>("reads") == "auto" &&
-        std::ranges::none_of(check.history.operations, &history::Op::is_final)) {
+        algo::none_of(check.history.operations, &history::Op::is_final)) {
       out_.add_note("if the system is only eventually consistent, pass --final-reads");
     }
     if (!report.violations.empty() && check.history.place == history::History::Place::request) {
@@ -276,8 +275,8 @@ void CheckedFile::add_note(std::string says) {
 
 std::vector<std::string> CheckedFile::notes() const {
   std::vector<DeclaredDiagnosis> ordered = diagnoses;
-  std::ranges::stable_sort(ordered, std::greater{},
-                           [](const Diagnosis& each) { return effect_of(each.code); });
+  algo::stable_sort(ordered, std::greater{},
+                    [](const Diagnosis& each) { return effect_of(each.code); });
   std::vector<std::string> out;
   out.reserve(ordered.size());
   for (DeclaredDiagnosis& each : ordered) out.push_back(std::move(each.says));
@@ -294,7 +293,7 @@ std::string_view CheckedFile::verdict() const {
 std::string CheckedFile::outcomes() const {
   std::string out;
   for (const auto& [name, count] : checked) {
-    const auto broke = std::ranges::count(violations, name, &Violation::invariant);
+    const auto broke = algo::count(violations, name, &Violation::invariant);
     append_item(out, name + (broke == 1  ? " was violated"
                              : broke > 1 ? " was violated " + std::to_string(broke) + " times"
                              : undecided.contains(name) ? " could not be decided"

@@ -4,21 +4,21 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
 #include <vector>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/formats/models.hpp"
 
 namespace rejoin::app {
 
 struct CheckOptions {
   sim::history::formats::Choices choices{};
-  std::map<std::string, std::string> flag_of{};  // for each setting, as the user spelled it
-  std::vector<std::string> invariants{};         // registered names; empty: those of the models
+  TreeMap<std::string, std::string> flag_of{};  // for each setting, as the user spelled it
+  std::vector<std::string> invariants{};        // registered names; empty: those of the models
   bool nil_is_unknown = false;
   std::string checked_by{};  // a shell command, or empty
   std::chrono::seconds checker_timeout{60};
@@ -32,12 +32,12 @@ struct CheckedFile {
   std::size_t keys = 0;
   std::vector<Violation> violations{};  // Violation::event is a line of the file
   // By invariant:
-  std::map<std::string, std::uint64_t> checked{};  // the number of checks
-  std::map<std::string, std::string> vacuous{};    // why it checked nothing, as a clause
-  std::map<std::string, std::string> undecided{};  // why its result is unknown, as a clause
-  std::map<std::string, std::string> partial{};    // why it was checked only in part, as a clause
+  TreeMap<std::string, std::uint64_t> checked{};  // the number of checks
+  TreeMap<std::string, std::string> vacuous{};    // why it checked nothing, as a clause
+  TreeMap<std::string, std::string> undecided{};  // why its result is unknown, as a clause
+  TreeMap<std::string, std::string> partial{};    // why it was checked only in part, as a clause
   std::vector<DeclaredDiagnosis> diagnoses{};
-  std::map<std::string, std::int64_t> metrics{};
+  TreeMap<std::string, std::int64_t> metrics{};
 
   // Adds a remark that has no effect on the verdict.
   void add_note(std::string says);

@@ -1,10 +1,10 @@
 #include "sim/app/check/own_checker.hpp"
 
-#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/hosting/handler/own_checker.hpp"
 
@@ -19,8 +19,8 @@ using history::Op;
 // Whether a run would have sent its operations one by one, and not as transactions.
 bool is_plain(const formats::Part& part) {
   return part.model == nullptr && !part.has_txn && formats::has_only_key_operations(part.history) &&
-         std::ranges::none_of(part.history.operations,
-                              [](const Op& op) { return op.micro_ops.front().function == "cas"; });
+         algo::none_of(part.history.operations,
+                       [](const Op& op) { return op.micro_ops.front().function == "cas"; });
 }
 
 sim::hosting::CheckerInput input_of(const formats::Imported& imported,
@@ -67,7 +67,7 @@ tl::expected<sim::history::formats::Imported, sim::history::SyntaxError> read_fo
     };
     return part.model != nullptr || part.has_txn ||
            (formats::has_only_key_operations(part.history) && part.likely.empty() &&
-            !part.is_eventual && std::ranges::none_of(part.history.operations, is_increment));
+            !part.is_eventual && algo::none_of(part.history.operations, is_increment));
   };
   if (imported && (imported->parts.size() > 1 || is_understood(imported->parts.front())))
     return imported;

@@ -6,8 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "model/text/strings.hpp"
-#include "reports/check_page.hpp"
+#include "model/tree_map.hpp"
 #include "reports/diagram.hpp"
+#include "reports/html/check_page.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/terminal/page.hpp"
@@ -47,7 +48,7 @@ Violations shortest_cycle_first(Violations all) {
 
 // `G-single (2), G1c`, or nothing if all have one code.
 std::string codes_of(const Violations& all) {
-  std::map<std::string, std::uint64_t> counts;
+  TreeMap<std::string, std::uint64_t> counts;
   for (const Violation* const each : all) ++counts[each->code];
   std::string out;
   for (const auto& [code, count] : counts) {
@@ -85,7 +86,7 @@ void put_violations(reports::Page& page, const CheckedFile& checked) {
   constexpr std::size_t kShown = 3;  // and the first of every other code
   for (const auto& [group, found] : reports::by_invariant(checked.violations)) {
     page.section(group.second + ": " + reports::counted(found.size(), "time"));
-    std::map<std::string, std::uint64_t> shown;
+    TreeMap<std::string, std::uint64_t> shown;
     std::vector<std::string> keys;
     std::size_t index = 0;
     std::size_t more = 0;

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <limits>
-#include <set>
+#include <span>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/invariants/judges.hpp"
 
@@ -95,7 +97,7 @@ class Retelling {
         events.push_back({.moment = operation.end, .ends = true, .operation = i});
       }
     }
-    std::ranges::stable_sort(events, {}, [](auto& it) { return std::pair(it.moment, it.ends); });
+    algo::stable_sort(events, {}, [](auto& it) { return std::pair(it.moment, it.ends); });
     for (std::size_t from = 0; from < events.size();) {
       std::size_t to = from + 1;
       while (to < events.size() && events[to].moment == events[from].moment) ++to;
@@ -122,12 +124,12 @@ class Retelling {
     const auto client_of = [this](const Event& event) {
       return history_.operations[event.operation].process;
     };
-    std::set<std::uint32_t> ending;
+    TreeSet<std::uint32_t> ending;
     for (auto at = begin; at != end; ++at) {
       const bool began_before = history_.operations[at->operation].call < at->moment;
       if (at->ends && began_before) ending.insert(client_of(*at));
     }
-    std::set<std::uint32_t> going_on;
+    TreeSet<std::uint32_t> going_on;
     for (auto at = begin; at != end; ++at) {
       if (!at->ends && ending.contains(client_of(*at))) going_on.insert(client_of(*at));
     }
@@ -138,7 +140,7 @@ class Retelling {
       if (!event.ends) return 2;
       return history_.operations[event.operation].call < event.moment ? 1 : 3;
     };
-    std::ranges::stable_sort(begin, end, {}, rank);
+    algo::stable_sort(std::span(begin, end), {}, rank);
   }
 
   [[nodiscard]] Operation retold(const Op& past) const {
@@ -164,7 +166,7 @@ class Retelling {
 
   // Every key as if somebody had written to it before anything else happened.
   void tell_initial() {
-    std::set<Key> keys;
+    TreeSet<Key> keys;
     for (const Op& operation : history_.operations) {
       const Key key = key_of(operation);
       if (!sets_.contains(key) && !counters_.contains(key)) keys.insert(key);
@@ -284,10 +286,10 @@ class Retelling {
   const History& history_;
   const std::string* initial_;
   sim::Judges& judges_;
-  std::set<Key> sets_;
-  std::set<Key> counters_;
+  TreeSet<Key> sets_;
+  TreeSet<Key> counters_;
   std::uint32_t clients_ = 0;
-  std::map<std::pair<Key, Value>, Writers> writers_;
+  TreeMap<std::pair<Key, Value>, Writers> writers_;
   std::uint64_t unexplained_ = 0;
   MonotonicTime now_{};
   std::uint64_t line_ = 0;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/text/strings.hpp"
 #include "sim/scenario/parse/hints/respell.hpp"
@@ -185,7 +186,7 @@ std::string Args::choice(const std::string& flag) {
 
 std::size_t Args::choice(const std::string& flag, const std::string& word) {
   const Words& choices = declared(flag).choices;
-  const auto found = std::ranges::find(choices, word);
+  const auto found = algo::find(choices, word);
   if (found != choices.end()) return static_cast<std::size_t>(found - choices.begin());
   reject(flag, word, "is not valid", hint_of(word, choices, "choices"));
   return 0;
@@ -211,7 +212,7 @@ void Args::forbid(const Words& flags, const std::string& why, const std::string&
 
 void Args::forbid_empty(const Words& flags) {
   for (const std::string& flag : flags) {
-    if (std::ranges::count(all(flag), "") == 0) continue;
+    if (algo::count(all(flag), "") == 0) continue;
     forbid({flag}, "needs a value", "rejoin " + command_ + " --help");
   }
 }

@@ -9,11 +9,11 @@
 
 #include <cstdint>
 #include <limits>
-#include <map>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/app/cli/command_spec.hpp"
-#include "sim/explore/fuzz/campaign.hpp"
+#include "sim/rerun/selection.hpp"
 
 namespace rejoin::app {
 
@@ -83,7 +83,7 @@ class Args {
   std::string command_;
   Flags flags_;
   Words words_;
-  std::map<std::string, Given> given_;  // by Flag::name
+  TreeMap<std::string, Given> given_;  // by Flag::name
   std::string error_;
 };
 

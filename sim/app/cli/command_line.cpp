@@ -1,15 +1,16 @@
 #include "sim/app/cli/command_line.hpp"
 
 #include <CLI/CLI.hpp>
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/lookalikes.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/args.hpp"
 #include "sim/app/cli/completion.hpp"
 #include "sim/app/cli/heartbeat.hpp"
-#include "sim/app/help/help.hpp"
+#include "sim/app/parts.hpp"
 
 namespace rejoin::app {
 
@@ -29,6 +30,12 @@ std::string wrong_dash(const Words& words) {
     return error_text("`" + word + "` begins with " + odd->name, "did you mean `" + flag + "`?");
   }
   return {};
+}
+
+Action printing_program_help() {
+  const std::string what = "the list of commands";
+  require(Part::servers, what);
+  return printing(search_hooks(what).program_help());
 }
 
 // CLI11 only splits the words into flags and values. Args checks them, so the messages are ours.
@@ -87,7 +94,7 @@ class FlagParser {
   [[nodiscard]] std::string flag_hint(const std::string& typed) const {
     const std::string value = std::string(trimmed(typed, "-"));
     const Flag* const format = find_flag(args_.flags(), "--format");
-    if (format != nullptr && std::ranges::count(format->choices, value) != 0)
+    if (format != nullptr && algo::count(format->choices, value) != 0)
       return "did you mean `--format " + value + "`?";
     if (const Flag* const out = find_flag(args_.flags(), "--out");
         out != nullptr && (value == "junit" || value == "html" || value == "sarif") &&
@@ -109,6 +116,9 @@ class FlagParser {
   void reject_unknown_flags() {
     for (const std::string& word : app_.remaining()) {
       if (word == "--") continue;
+      // The search adds flags to `run`. A misspelling of another flag is not worth a build.
+      if (nearest_name(without_value(word), names_of(args_.flags())).empty())
+        require(Part::search, "the flag " + without_value(word));
       args_.fail("`rejoin " + args_.command() + "` has no flag `" + without_value(word) + "`",
                  flag_hint(without_value(word)));
     }
@@ -130,21 +140,24 @@ class FlagParser {
   Args& args_;
   CLI::App app_;
   Words arguments_;
-  std::map<std::string, bool> switches_;
+  TreeMap<std::string, bool> switches_;
   std::vector<CLI::Option*> options_;
 };
 
 }  // namespace
 
 tl::expected<Action, std::string> parse_command_line(const Words& words) {
-  if (words.empty()) return printing(program_help());
+  if (words.empty()) return printing_program_help();
   const std::string& first = words.front();
   Words rest(words.begin() + 1, words.end());
-  if (first == kCompleteWord) return printing(completions(rest));
+  if (first == kCompleteWord) {
+    require(Part::servers, "completion");
+    return printing(completions(rest));
+  }
   if (std::string wrong = wrong_dash(words); !wrong.empty()) return tl::unexpected(wrong);
   if (first == "--version") return printing("rejoin " + std::string(kVersion) + "\n");
   if (first == "--help" || first == "-h") {
-    if (rest.empty() || Commands::find(rest.front()) == nullptr) return printing(program_help());
+    if (rest.empty() || Commands::find(rest.front()) == nullptr) return printing_program_help();
     rest.emplace_back("--help");  // `--help run` is `run --help`
     return parse_command_line(rest);
   }
@@ -153,9 +166,14 @@ tl::expected<Action, std::string> parse_command_line(const Words& words) {
                                      hint_of(first, {"--help", "--version"}, "flags")));
   }
   const CommandSpec* const command = Commands::find(first);
-  if (command == nullptr) return tl::unexpected(no_such_command(first));
+  const std::string title = "`rejoin " + first + "`";
+  if (command == nullptr) {
+    require_next_part(title);
+    return tl::unexpected(no_such_command(first));
+  }
+  require(command->needs, title);
   Args args(*command, std::move(rest));
-  if (!FlagParser(args).parse()) return printing(command_help(*command));
+  if (!FlagParser(args).parse()) return printing(search_hooks("--help").command_help(*command));
   Action action = args.error().empty() ? command->read(args) : nullptr;
   if (!args.error().empty()) return tl::unexpected(args.error());
   if (command->activity.empty()) return action;

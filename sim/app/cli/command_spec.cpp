@@ -1,8 +1,8 @@
 #include "sim/app/cli/command_spec.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::app {
 
@@ -81,15 +81,15 @@ Flags in_group(FlagGroup group, Flags flags) {
   return flags;
 }
 
-std::map<FlagGroup, Flags> by_group(const Flags& flags) {
-  std::map<FlagGroup, Flags> out;
+TreeMap<FlagGroup, Flags> by_group(const Flags& flags) {
+  TreeMap<FlagGroup, Flags> out;
   for (const Flag& flag : flags) out[flag.group].push_back(flag);
   return out;
 }
 
 const Flag* find_flag(const Flags& flags, std::string_view spelling) {
   for (const Flag& flag : flags) {
-    if (std::ranges::count(flag.spellings(), spelling) != 0) return &flag;
+    if (algo::count(flag.spellings(), spelling) != 0) return &flag;
   }
   return nullptr;
 }
@@ -116,8 +116,8 @@ CommandSpec::Exits CommandSpec::all_exits() const {
 
 std::vector<CommandSpec> listed_commands() {
   std::vector<CommandSpec> out = Commands::all();
-  std::erase_if(out, [](const CommandSpec& each) { return each.summary.empty(); });
-  std::ranges::stable_sort(out, {}, &CommandSpec::order);
+  algo::erase_if(out, [](const CommandSpec& each) { return each.summary.empty(); });
+  algo::stable_sort(out, {}, &CommandSpec::order);
   return out;
 }
 

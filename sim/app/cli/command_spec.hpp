@@ -8,14 +8,15 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "model/registry.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/app/parts.hpp"
 
 namespace rejoin::app {
 
@@ -25,9 +26,9 @@ using Names = std::vector<std::pair<std::string, std::string>>;
 
 // A command line that is being typed, and the candidates for its last word.
 struct Completion {
-  Words arguments{};                            // before the last word
-  std::map<std::string, std::string> values{};  // of the flags before the last word, by Flag::name
-  std::string word{};                           // the last word; of `--flag=value`, the value
+  Words arguments{};                           // before the last word
+  TreeMap<std::string, std::string> values{};  // of the flags before the last word, by Flag::name
+  std::string word{};                          // the last word; of `--flag=value`, the value
 
   std::string_view paths = "none";  // which the shell adds: none, scenarios, files or folders
   Names candidates{};
@@ -74,7 +75,7 @@ struct Flag {
 using Flags = std::vector<Flag>;
 [[nodiscard]] Flags operator+(Flags first, const Flags& second);
 [[nodiscard]] Flags in_group(FlagGroup group, Flags flags);
-[[nodiscard]] std::map<FlagGroup, Flags> by_group(const Flags& flags);
+[[nodiscard]] TreeMap<FlagGroup, Flags> by_group(const Flags& flags);
 // By any of its spellings. Null if there is none.
 [[nodiscard]] const Flag* find_flag(const Flags& flags, std::string_view spelling);
 
@@ -94,7 +95,7 @@ struct CommandSpec {
     std::string_view path;
     std::string_view what;
   };
-  using Exits = std::map<ExitStatus, std::string_view>;
+  using Exits = TreeMap<ExitStatus, std::string_view>;
 
   std::string_view name;
   int order = 1'000;  // in lists of commands; ties are sorted by name
@@ -112,6 +113,8 @@ struct CommandSpec {
   Action (*read)(Args& args) = nullptr;
   // For the Heartbeat of a command that may take long, such as `checking the history`.
   std::string_view activity{};
+  // Of a command that shows all commands or plugins, which a smaller program would leave out.
+  Part needs = Part::runner;
 
   // `rejoin run FILE... [FLAGS]`
   [[nodiscard]] std::string synopsis() const;

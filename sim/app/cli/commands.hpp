@@ -10,7 +10,7 @@
 #include "model/release.hpp"
 #include "reports/terminal/errors.hpp"
 #include "sim/app/commit.hpp"
-#include "sim/explore/selection.hpp"
+#include "sim/rerun/selection.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {

@@ -1,14 +1,16 @@
 #include "sim/app/cli/completion.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/app/cli/load.hpp"
-#include "sim/app/cli/set_paths.hpp"
-#include "sim/app/commands/list.hpp"
+#include "sim/app/parts.hpp"
 
 namespace rejoin::app {
 
 namespace {
+
+const SearchHooks& lists() {
+  return search_hooks("completion");
+}
 
 void complete_value(Completion& line, const Flag& flag) {
   line.add(flag.choices, flag.value.ends_with(",...") ? line.list_prefix() : "");
@@ -16,7 +18,7 @@ void complete_value(Completion& line, const Flag& flag) {
 }
 
 void complete_argument(Completion& line, const CommandSpec& command, Flags flags) {
-  std::erase_if(flags, [](const Flag& flag) { return !flag.is_argument(); });
+  algo::erase_if(flags, [](const Flag& flag) { return !flag.is_argument(); });
   if (line.arguments.size() < flags.size()) {
     complete_value(line, flags[line.arguments.size()]);
   } else if (!flags.empty() && command.usage.ends_with("...")) {
@@ -93,14 +95,14 @@ void complete_directories(Completion& line) {
 
 void complete_scenarios(Completion& line) {
   line.paths = "scenarios";
-  line.add(line.word.empty() ? core_scenario_names() : listed_names("scenarios"));
+  line.add(line.word.empty() ? lists().core_scenario_names() : lists().listed_names("scenarios"));
 }
 
 void complete_strategies(Completion& line) {
   const std::string prefix = line.word.substr(0, line.word.find_last_of("+,=") + 1);
   const std::string sum = "+" + prefix.substr(prefix.find_last_of(",=") + 1);
   for (const char* const kind : {"mechanisms", "presets"}) {
-    for (const auto& [name, help] : listed_names(kind)) {
+    for (const auto& [name, help] : lists().listed_names(kind)) {
       const bool fits = sum == "+" || (name != "none" && sum.find("+" + name + "+") == sum.npos);
       if (fits) line.candidates.emplace_back(prefix + name, help);
     }
@@ -115,12 +117,12 @@ void complete_settings(Completion& line) {
     const Schedule schedule = scenario->materialise(scenario->seed()).value_or(Schedule{});
     for (const Step& step : schedule.timeline) labels.push_back(step.label);
   }
-  line.add(set_words(line.word, labels));
+  line.add(lists().set_words(line.word, labels));
 }
 
 Completer complete_listed(std::string kind) {
   return [kind = std::move(kind)](Completion& line) {
-    line.add(listed_names(kind), line.list_prefix());
+    line.add(lists().listed_names(kind), line.list_prefix());
   };
 }
 
@@ -133,7 +135,7 @@ std::string completions(Words words) {
   } else if (const CommandSpec* const command = Commands::find(words.front())) {
     complete_command_line(line, *command, words);
   } else if (words.front() == "--bug") {
-    line.add(listed_names("mutants"));
+    line.add(lists().listed_names("mutants"));
   }
   std::string out = std::string(line.paths) + "\n";
   for (const auto& [name, help] : line.candidates) out += name + "\t" + help + "\n";

@@ -1,20 +1,21 @@
 #include "sim/app/cli/load.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <limits>
-#include <map>
 #include <memory>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
+#include "model/records/caveats.hpp"
+#include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/memory.hpp"
-#include "sim/explore/compare/caveats/hazards.hpp"
-#include "sim/explore/fuzz/saved_code.hpp"
-#include "sim/hosting/witness.hpp"
+#include "sim/app/parts.hpp"
 #include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/parse/builtin.hpp"
@@ -25,7 +26,11 @@
 namespace rejoin::app {
 
 const sim::Vocabulary& vocabulary() {
-  static const sim::Vocabulary all = sim::linked_vocabulary();
+  static const sim::Vocabulary all = [] {
+    sim::Vocabulary out = sim::linked_vocabulary();
+    out.on_unknown_plugin = require_next_part;
+    return out;
+  }();
   return all;
 }
 
@@ -48,7 +53,7 @@ std::string text_of(const sim::Diagnostics& diagnostics) {
 
 // Once: `compare` loads a file for every strategy and value.
 void print_note(const std::string& note, const std::string& kind = "note") {
-  static std::set<std::string> told;
+  static TreeSet<std::string> told;
   if (told.insert(note).second) print_error(kind + ": " + escape_line(with_excerpts(note)) + "\n");
 }
 
@@ -57,11 +62,11 @@ void warn_about_host(const Job& job) {
   static bool has_warned = false;
   const sim::Tree* const cluster = job.scenario.tree().find("cluster");
   if (has_warned || cluster == nullptr || cluster->find("system") == nullptr) return;
-  const std::string warning = sim::host_warning();
-  if (warning.empty()) return;
   const auto schedule = job.scenario.materialise(job.first_seed);
-  has_warned = schedule && sim::runs_programs(*schedule);
-  if (has_warned) print_error("warning: " + warning + "\n");
+  const SystemSpec* const spec = schedule ? spec_of(schedule->cluster.system) : nullptr;
+  if (spec == nullptr || spec->host_warning == nullptr) return;
+  has_warned = !spec->host_warning().empty();
+  if (has_warned) print_error("warning: " + spec->host_warning() + "\n");
 }
 
 // The scenario with versions, if --sync fails only because the file has none.
@@ -71,11 +76,11 @@ std::optional<sim::Scenario> with_needed_versions(const std::string& file,
   const auto is_versions = [](const sim::Override& each) {
     return same_name(each.path, "versions");
   };
-  if (!selection.sync || selection.is_compared || std::ranges::any_of(overrides, is_versions))
+  if (!selection.sync || selection.is_compared || algo::any_of(overrides, is_versions))
     return std::nullopt;
   std::vector<sim::Override> candidate = overrides;
-  std::erase_if(candidate,
-                [](const auto& each) { return !same_name(each.path, sim::kCandidatePath); });
+  algo::erase_if(candidate,
+                 [](const auto& each) { return !same_name(each.path, sim::kCandidatePath); });
   const auto plain = sim::load_scenario(file, vocabulary(), candidate);
   if (!plain) return std::nullopt;
   const auto schedule = plain->materialise(plain->seed());
@@ -97,7 +102,7 @@ bool names_hazard(const sim::Override& each) {
   return same_name(each.path, kHazardPath);
 }
 
-using ParsedFiles = std::map<std::string, tl::expected<sim::ParsedFile, sim::Diagnostics>>;
+using ParsedFiles = TreeMap<std::string, tl::expected<sim::ParsedFile, sim::Diagnostics>>;
 
 const ParsedFiles::mapped_type& parse_cached(const std::string& file, ParsedFiles& cache) {
   if (!cache.contains(file)) cache.emplace(file, sim::parse_scenario(file, vocabulary()));
@@ -106,7 +111,7 @@ const ParsedFiles::mapped_type& parse_cached(const std::string& file, ParsedFile
 
 tl::expected<sim::Scenario, sim::Diagnostics> load_cached(
     const std::string& file, const std::vector<sim::Override>& overrides, ParsedFiles& cache) {
-  if (std::ranges::any_of(overrides, names_hazard)) return load_changed(file, overrides);
+  if (algo::any_of(overrides, names_hazard)) return load_changed(file, overrides);
   const auto& parsed = parse_cached(file, cache);
   if (!parsed) return tl::unexpected(parsed.error());
   return sim::read_scenario(*parsed, vocabulary(), overrides);
@@ -151,13 +156,13 @@ std::vector<std::string> open_incidents(const std::string& file,
     return normal_name(each.path).starts_with(kIncidentPath);
   };
   if (!parsed || (parsed->parts().tree.find("incidents") == nullptr &&
-                  std::ranges::none_of(overrides, is_about_incidents)))
+                  algo::none_of(overrides, is_about_incidents)))
     return {};
-  std::erase_if(overrides, names_hazard);
+  algo::erase_if(overrides, names_hazard);
   auto scenario = load_cached(file, overrides, cache);
   if (!scenario) {
     // The others may name a step that only the incidents have.
-    std::erase_if(overrides, std::not_fn(is_about_incidents));
+    algo::erase_if(overrides, std::not_fn(is_about_incidents));
     scenario = load_cached(file, overrides, cache);
   }
   return scenario ? scenario->question().incidents : std::vector<std::string>();
@@ -217,6 +222,11 @@ tl::expected<std::vector<Job>, std::string> load_files(const Selection& selectio
       return tl::unexpected(mistaken.empty() ? wrong : mistaken);
     }
   }
+  for (const std::string& file : selection.files) {
+    // A larger program could not read it again.
+    if (std::error_code error; std::filesystem::is_other(file, error))
+      require(Part::servers, "a scenario from a pipe");
+  }
   ParsedFiles own;
   std::vector<Job> jobs;
   std::string wrong;
@@ -234,9 +244,9 @@ tl::expected<sim::Scenario, sim::Diagnostics> load_changed(const std::string& fi
   for (const sim::Override& each : overrides) {
     if (names_hazard(each)) hazard = each.value;
   }
-  std::erase_if(overrides, names_hazard);
+  algo::erase_if(overrides, names_hazard);
   auto scenario = sim::load_scenario(file, vocabulary(), overrides);
-  if (scenario && hazard) return sim::with_hazard(*scenario, *hazard);
+  if (scenario && hazard) return search_hooks("a hazard").with_hazard(*scenario, *hazard);
   return scenario;
 }
 
@@ -262,10 +272,25 @@ std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool 
 }
 
 bool is_loadable(const Selection& selection) {
-  return std::ranges::all_of(selection.files, [&](const std::string& file) {
+  return algo::all_of(selection.files, [&](const std::string& file) {
     const auto scenario = load_changed(sim::file_meant(file), overrides_of(selection));
     return scenario && problems_of(*scenario, selection.seed.value_or(scenario->seed())).empty();
   });
+}
+
+void add_measurements(const sim::Scenario& scenario, const Schedule& schedule, bool expectations,
+                      std::vector<RunRecord>& trials) {
+  if (scenario.measurements().all.empty()) return;
+  search_hooks("a measurement")
+      .add_measured(scenario.measurements(), schedule, expectations, trials);
+}
+
+void add_measurements(const sim::Scenario& scenario, const Schedule& schedule, bool expectations,
+                      RunRecord& only_trial) {
+  std::vector<RunRecord> trials(1);
+  std::swap(trials.front(), only_trial);
+  add_measurements(scenario, schedule, expectations, trials);
+  std::swap(trials.front(), only_trial);
 }
 
 std::string Job::title() const {

@@ -7,6 +7,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/run_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -69,6 +70,12 @@ using JobLoader = std::function<tl::expected<std::vector<Job>, std::string>(cons
 // `in_worker`: the run will have the memory of a worker, whatever this process has.
 [[nodiscard]] std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed,
                                       bool in_worker = false);
+
+// Judges the scenario's measurements, if it has any: see reports::add_measured.
+void add_measurements(const sim::Scenario& scenario, const Schedule& schedule, bool expectations,
+                      std::vector<RunRecord>& trials);
+void add_measurements(const sim::Scenario& scenario, const Schedule& schedule, bool expectations,
+                      RunRecord& only_trial);
 
 // Loads one file without printing its notes. Unlike load_scenario, it accepts `hazard=NAME`.
 [[nodiscard]] tl::expected<sim::Scenario, sim::Diagnostics> load_changed(

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/distribution.hpp"
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
@@ -140,8 +141,8 @@ class Translator {
     args_.forbid({"--availability", "--consistency-models", "--key-count", "--max-txn-length",
                   "--max-writes-per-key"},
                  "needs a --rate above 0");
-    std::erase_if(out_,
-                  [](const sim::Override& each) { return each.path.starts_with("timeline."); });
+    algo::erase_if(out_,
+                   [](const sim::Override& each) { return each.path.starts_with("timeline."); });
     set("timeline", std::string(sim::kUnset));
     set("timeline", "[{ label: load, at: " + to_text(lasts) + " }]");
   }
@@ -269,7 +270,7 @@ void read_test_flags(Args& args, const std::string& first, Selection& selection)
   const Words names = workloads();
   const std::string file = sim::file_meant(selection.files.front());
   const auto workload =
-      std::ranges::find_if(names, [&](const std::string& name) { return file == file_of(name); });
+      algo::find_if(names, [&](const std::string& name) { return file == file_of(name); });
   if (workload == names.end() || selection.files.size() != 1) {
     return args.fail(
         first + " applies only to a built-in Maelstrom workload, not to " + selection.files.back(),

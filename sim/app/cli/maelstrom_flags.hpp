@@ -5,7 +5,7 @@
 #pragma once
 
 #include "sim/app/cli/args.hpp"
-#include "sim/app/outputs/trace.hpp"
+#include "sim/app/cli/trace.hpp"
 
 namespace rejoin::app {
 

@@ -3,11 +3,11 @@
 
 #include <sys/types.h>
 
-#include <map>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/app/cli/terminal.hpp"
-#include "sim/linux/activity.hpp"
+#include "sim/system/programs/activity.hpp"
 
 namespace rejoin::app {
 
@@ -24,7 +24,7 @@ class RunProgress final : public sim::ActivityObserver {
   const ::pid_t process_;  // a forked worker shows nothing
   const double began_;
   double shown_;
-  std::map<std::string, int> samples_;  // since then, by node and program
+  TreeMap<std::string, int> samples_;  // since then, by node and program
 };
 
 }  // namespace rejoin::app

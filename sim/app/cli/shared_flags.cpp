@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 #include "sim/app/cli/maelstrom_flags.hpp"
 #include "sim/app/cli/strategies.hpp"
@@ -123,7 +124,7 @@ sim::SeedRange read_seeds(Args& args, std::uint64_t first, std::uint64_t count_m
 void read_trials(Args& args, Selection& selection) {
   if (args.first_given({"--runs", "--seeds"}).empty()) return;
   args.forbid_empty({"--runs", "--seeds"});
-  if (std::ranges::count(selection.overrides, "trials", &sim::Override::path) != 0)
+  if (algo::count(selection.overrides, "trials", &sim::Override::path) != 0)
     args.forbid({"--runs", "--seeds"}, "cannot be combined with --set trials");
   const sim::SeedRange seeds = read_seeds(args, 1, std::numeric_limits<std::uint32_t>::max());
   if (args.has("--seeds")) selection.seed = seeds.first;

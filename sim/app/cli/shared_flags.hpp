@@ -15,6 +15,9 @@ namespace rejoin::app {
 // The setting that --maelstrom changes.
 inline constexpr std::string_view kNodePath = "cluster.system.maelstrom";
 
+inline constexpr CommandSpec::Path kResultsPath = {
+    "results/SCENARIO/TIME/", "Reports without a file name; `latest` links to the newest."};
+
 // Always repeatable for the parser: stray words of `--sync A B` end up here.
 [[nodiscard]] Flag file_argument(std::string help = "A scenario file, or a built-in scenario");
 [[nodiscard]] Flag set_values_flag();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "model/params.hpp"
 #include "model/text/strings.hpp"
 #include "sim/app/cli/commands.hpp"
@@ -28,7 +29,7 @@ const std::vector<std::string>& known_names() {
 
 bool is_known(std::string_view name) {
   return same_name(name, "none") ||
-         std::ranges::any_of(known_names(), [name](auto& each) { return same_name(each, name); });
+         algo::any_of(known_names(), [name](auto& each) { return same_name(each, name); });
 }
 
 // Any word of `+`, `merkle+`, `none,merkle`: each name in it is one.
@@ -84,6 +85,7 @@ std::string problem_of_strategy(const std::string& sync) {
   std::string wrong;
   for (const std::string& name : split_at(sync, "+")) {
     if (is_known(name)) continue;
+    sim::report_unknown_plugin(vocabulary(), "mechanism", name, known_names());
     wrong += error_text("--sync: there is no mechanism `" + name + "`",
                         hint_of(name, known_names(), "mechanisms and presets"));
   }
@@ -108,7 +110,7 @@ std::optional<std::string> read_strategy(Args& args, Words& files) {
   std::string hint =
       fmt::format("`rejoin compare {} --sync {}` compares them",
                   files.empty() ? "FILE" : shell_word(files.front()), fmt::join(all, ","));
-  if (std::ranges::none_of(all, [](const auto& each) { return same_name(each, "none"); })) {
+  if (algo::none_of(all, [](const auto& each) { return same_name(each, "none"); })) {
     hint += fmt::format("; --sync {} uses them together", fmt::join(all, "+"));
   }
   args.fail(

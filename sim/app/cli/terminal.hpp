@@ -4,8 +4,7 @@
 #include <csignal>
 #include <cstdint>
 #include <string>
-
-#include "sim/explore/fuzz/fuzz.hpp"
+#include <string_view>
 
 namespace rejoin::app {
 
@@ -24,12 +23,6 @@ class Interruptible {
 
 // `2:05`.
 [[nodiscard]] std::string clock_text(double seconds);
-
-// `seeds: 1,200 of 10,000, 240 seeds/s, 0:36 left, no-stale-read x3`.
-[[nodiscard]] std::string progress_text(const sim::FuzzProgress& progress);
-
-// Whether the search has run long enough to tell that it will take at least half a minute.
-[[nodiscard]] bool is_long_search(const sim::FuzzProgress& progress);
 
 // Columns for what goes to standard output: of the terminal that it is, else 100.
 [[nodiscard]] std::size_t report_width();
@@ -53,8 +46,6 @@ class ProgressLine {
   void show(std::string line);
   // Names work that cannot report its progress. Only the Heartbeat shows that, if it takes long.
   void describe(std::string_view line);
-  // A quick build also recommends `./dev install`, once in a process, if the search is long.
-  void show_search(const sim::FuzzProgress& progress);
   void clear();
 
  private:

@@ -2,8 +2,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "reports/campaign/project_history.hpp"
-#include "reports/html.hpp"
+#include "reports/html/html.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/outputs/outputs.hpp"
@@ -53,11 +54,11 @@ std::vector<std::string> folders_with_ledger(const std::string& top) {
 // What is of interest now: the latest campaign, those that run or can be resumed, live failures.
 void keep_the_present(ProjectHistory& history) {
   const std::uint64_t latest = history.campaigns.back().id;
-  std::erase_if(history.campaigns, [latest](const PastCampaign& each) {
+  algo::erase_if(history.campaigns, [latest](const PastCampaign& each) {
     return each.id != latest && each.state != "running" &&
            (each.merged == each.chunks || each.state == "superseded");
   });
-  std::erase_if(history.failures, [latest](const PastFailure& each) {
+  algo::erase_if(history.failures, [latest](const PastFailure& each) {
     // Without its saved file, no campaign can ever show that it is fixed.
     const bool is_closed = each.history.is(FailureTurn::Kind::fixed) || each.file.empty();
     return is_closed && !each.seeds.contains(latest);

@@ -1,8 +1,8 @@
 // `rejoin check`: checks histories that were recorded elsewhere.
-#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "reports/json.hpp"
 #include "sim/app/check/report.hpp"
@@ -64,7 +64,7 @@ ExitStatus execute(const CheckCommand& command) {
   outputs->write(kFormats, all);
   if (!outputs->finish()) return ExitStatus::own_failure;
   const auto passed = [](const CheckedFile& checked) { return checked.verdict() == "pass"; };
-  return std::ranges::all_of(all, passed) ? ExitStatus::as_expected : ExitStatus::not_as_expected;
+  return algo::all_of(all, passed) ? ExitStatus::as_expected : ExitStatus::not_as_expected;
 }
 
 // Names as they are registered.
@@ -75,7 +75,7 @@ Words read_invariants(Args& args) {
   const std::vector<std::string> known = history_invariants();
   std::vector<std::string> out;
   for (const std::string& name : given) {
-    const auto at = std::ranges::find_if(known, [&](auto& each) { return same_name(each, name); });
+    const auto at = algo::find_if(known, [&](auto& each) { return same_name(each, name); });
     if (at == known.end()) {
       const bool exists = sim::Invariants::find(name) != nullptr;
       args.fail(exists ? "--check: `" + name +
@@ -84,7 +84,7 @@ Words read_invariants(Args& args) {
                 hint_of(exists ? "" : name, known, "invariants that check histories"));
       return {};
     }
-    if (std::find(out.begin(), out.end(), *at) == out.end()) out.push_back(*at);
+    if (algo::find(out, *at) == out.end()) out.push_back(*at);
   }
   return out;
 }
@@ -95,7 +95,7 @@ Words checker_params(const Workload* model) {
   for (const Workload& each : Workloads::all()) {
     for (const ParamSpec& spec : each.checker_params) {
       const std::string name = replaced(std::string(spec.name), "_", "-");
-      if ((model == nullptr || model == &each) && std::ranges::count(out, name) == 0) {
+      if ((model == nullptr || model == &each) && algo::count(out, name) == 0) {
         out.push_back(name);
       }
     }
@@ -122,7 +122,7 @@ void read_settings(Args& args, CheckOptions& options) {
     const std::string name = word.substr(0, equals);
     if (equals == std::string::npos) {
       args.reject("--set", word, "is not NAME=VALUE", "--set reads=final");
-    } else if (std::ranges::none_of(known, [&](auto& each) { return same_name(each, name); })) {
+    } else if (algo::none_of(known, [&](auto& each) { return same_name(each, name); })) {
       args.reject("--set", name, "is not a parameter of the checker",
                   known.empty() ? "it has none" : hint_of(name, known, "parameters"));
     } else {

@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <functional>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
 #include "model/text/strings.hpp"
 #include "reports/comparison/comparison.hpp"
-#include "reports/html.hpp"
+#include "reports/html/html.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/terminal/screen.hpp"
 #include "sim/app/cli/load.hpp"
@@ -23,6 +24,7 @@
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/app/search/compare_runs.hpp"
+#include "sim/app/search/progress.hpp"
 #include "sim/explore/compare/caveats/caveats.hpp"
 #include "sim/explore/compare/compare.hpp"
 #include "sim/explore/compare/mixed.hpp"
@@ -82,8 +84,8 @@ bool needs_daily_costs(const ComparisonRecord& record) {
     return metric.ends_with("_day_bytes") || metric == "outage_bytes";
   };
   return record.goal.is_asked || is_daily(record.goal.minimize) ||
-         std::ranges::any_of(record.metrics, is_daily) ||
-         std::ranges::any_of(record.thresholds, is_daily, &Threshold::metric);
+         algo::any_of(record.metrics, is_daily) ||
+         algo::any_of(record.thresholds, is_daily, &Threshold::metric);
 }
 
 sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand& command) {
@@ -142,8 +144,8 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
                               : now.has_hazards ? "runs of hazards"
                               : record.is_raced ? fmt::format("runs of round {}", now.round)
                                                 : "runs";
-    progress.show_search(
-        {.doing = doing, .done = now.done, .all = now.all, .seconds = now.seconds});
+    show_search(progress,
+                {.doing = doing, .done = now.done, .all = now.all, .seconds = now.seconds});
     if (progress_seconds() < saved + kSaveEverySeconds) return;
     sources.save(finished);
     saved = progress_seconds();
@@ -315,7 +317,7 @@ Flags declare_flags() {
 void add_once(Args& args, const std::string& flag, const std::string& value, std::string item,
               Words& items) {
   if (item.empty()) args.reject(flag, value, "has an empty item");
-  if (std::ranges::any_of(items, [&](auto& other) {
+  if (algo::any_of(items, [&](auto& other) {
         return flag == "--sync" ? same_name(other, item) : other == item;
       })) {
     args.reject(flag, value, "has `" + item + "` twice");
@@ -361,8 +363,7 @@ std::vector<Vary> read_vary(Args& args) {
                section == "goal" || section == "candidates" || section == "conditions" ||
                same_name(vary.path, "incidents")) {
       args.reject("--vary", vary.path, "is no setting of a run", "--set changes it");
-    } else if (std::ranges::any_of(out,
-                                   [&](auto& other) { return same_name(other.path, vary.path); })) {
+    } else if (algo::any_of(out, [&](auto& other) { return same_name(other.path, vary.path); })) {
       args.reject("--vary", vary.path, "is varied twice");
     }
     for (const std::string& value : split_list(word.substr(equals + 1))) {
@@ -377,11 +378,11 @@ Words read_metrics(Args& args) {
   const Words known = names_of(metric_specs());
   Words out;
   for (const std::string& name : args.list("--metrics")) {
-    const auto found = std::ranges::find_if(
+    const auto found = algo::find_if(
         known, [&](auto& each) { return same_name(each, name) || same_name(each, name + "_ns"); });
     if (found == known.end()) {
       args.fail("--metrics: there is no metric `" + name + "`", hint_of(name, known, "metrics"));
-    } else if (std::ranges::count(out, *found) == 0) {
+    } else if (algo::count(out, *found) == 0) {
       out.push_back(*found);
     }
   }

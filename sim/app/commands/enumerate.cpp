@@ -3,11 +3,12 @@
 
 #include <cstdio>
 #include <filesystem>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
@@ -16,6 +17,7 @@
 #include "sim/app/memory.hpp"
 #include "sim/app/outputs/enumerate_report.hpp"
 #include "sim/app/search/fingerprint.hpp"
+#include "sim/app/search/progress.hpp"
 #include "sim/app/search/save_folders.hpp"
 #include "sim/explore/fuzz/beside.hpp"
 #include "sim/os/file.hpp"
@@ -123,7 +125,7 @@ ExitStatus execute(const EnumerateCommand& command) {
   ProgressLine line;
   sim::FuzzOptions options = search_options(search, job);
   options.jobs = jobs_that_fit(search.jobs, run_memory_bytes(schedule));
-  options.on_progress = [&line](const sim::FuzzProgress& now) { line.show_search(now); };
+  options.on_progress = [&line](const sim::FuzzProgress& now) { show_search(line, now); };
   const sim::TimeLimit counting(search.time_max);
   line.describe("counting");
   auto origin = sim::origin_of(schedule, command.bounds, options, counting);
@@ -142,7 +144,7 @@ ExitStatus execute(const EnumerateCommand& command) {
 Flags declare_flags() {
   const Words boundaries(sim::kBoundaryNames.begin(), sim::kBoundaryNames.end());
   Flags shared = selection_flags();
-  std::erase_if(shared, [](const Flag& flag) { return flag.name == "--nodes"; });  // Maelstrom's
+  algo::erase_if(shared, [](const Flag& flag) { return flag.name == "--nodes"; });  // Maelstrom's
   return shared +
          Flags{{"--faults", "N",
                 "Add up to N crashes and reordered messages in total (default: 1, or the sum of "
@@ -178,7 +180,7 @@ Flags declare_flags() {
 }
 
 // Sorted and without duplicates, so that the order on the command line does not affect --resume.
-std::set<std::string> read_set(const Args& args, const std::string& flag) {
+TreeSet<std::string> read_set(const Args& args, const std::string& flag) {
   const Words items = args.list(flag);
   return {items.begin(), items.end()};
 }
@@ -203,7 +205,7 @@ void read_faults(Args& args, sim::SpaceBounds& out) {
     args.forbid({"--depth", "--hold"}, "would have no effect: --reorders is 0");
   out.depth = args.number<std::uint32_t>("--depth", 1, kVariantsMax);
   out.hold = args.duration("--hold");
-  std::set<Duration> downs;
+  TreeSet<Duration> downs;
   for (const std::string& word : args.list("--down")) downs.insert(args.duration("--down", word));
   if (downs.size() > kVariantsMax) args.fail("--down: too many times", "give at most 1000");
   out.downs.assign(downs.begin(), downs.end());

@@ -4,10 +4,10 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "model/printable.hpp"
 #include "reports/explanation/explanation.hpp"
-#include "reports/html.hpp"
-#include "reports/measured/measured.hpp"
+#include "reports/html/html.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
@@ -124,8 +124,7 @@ ExitStatus execute(const ExplainCommand& command) {
        .finish =
            [&](RunRecord& record) {
              found.put_first_in(record);
-             if (job.trials == 1)
-               reports::add_measured(job.scenario.measurements(), schedule, expectations, record);
+             if (job.trials == 1) add_measurements(job.scenario, schedule, expectations, record);
            },
        .stop = is_interrupted,
        .progress =
@@ -196,9 +195,11 @@ Action explain_name(Args& args, const std::string& word) {
                   "applies to a scenario, but `" + word + "` is a name from `rejoin list`",
                   "drop the flag, or give the scenario with its directory, as in faults/crash");
     }
+    require(Part::servers, "the meaning of `" + word + "`");
     return printing(definition_of(word));
   }
   if (word.find('.') != word.npos || !sim::builtins_named(word).empty()) return {};
+  require(Part::servers, "the meaning of `" + word + "`");
   Words known;
   for (const auto& [kind, about] : listed_kinds()) {
     for (const auto& [name, help] : listed_names(kind)) known.push_back(name);
@@ -240,7 +241,7 @@ Action read_flags(Args& args) {
   // A word such as `network` is both a field and a built-in scenario. Without flags, it means both.
   std::error_code error;
   const bool is_bare = !std::filesystem::exists(selection.files.front(), error) &&
-                       std::ranges::none_of(args.flags(), [&args](const Flag& flag) {
+                       algo::none_of(args.flags(), [&args](const Flag& flag) {
                          return !flag.is_argument() && args.has(flag.name);
                        });
   return [command, field = is_bare ? meanings_of(selection.files.front(), true) : ""] {

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
@@ -14,7 +15,7 @@
 #include "protocols/replication/replication.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/campaign_page.hpp"
-#include "reports/html.hpp"
+#include "reports/html/html.hpp"
 #include "reports/requests.hpp"
 #include "reports/run/failures.hpp"
 #include "reports/terminal/page.hpp"
@@ -32,6 +33,7 @@
 #include "sim/app/search/chronicle.hpp"
 #include "sim/app/search/failure_pages.hpp"
 #include "sim/app/search/fingerprint.hpp"
+#include "sim/app/search/progress.hpp"
 #include "sim/app/search/regressions.hpp"
 #include "sim/app/search/save_folders.hpp"
 #include "sim/app/search/spread.hpp"
@@ -125,7 +127,7 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
           .sync = replication_of(schedule.node).has_leader ? replicate : sync_of(schedule),
           .varies_incident =
               !job.scenario.checkup().empty() &&
-              std::ranges::count(schedule.requests, RequestKind::incident, &TestRequest::kind) != 0,
+              algo::count(schedule.requests, RequestKind::incident, &TestRequest::kind) != 0,
           .memory_bytes = run_memory_bytes(schedule)};
 }
 
@@ -246,11 +248,11 @@ sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const Fi
 
 ExitStatus status_of(const Job& job, const sim::FuzzResult& result) {
   std::vector<std::string> names = never_judged(result.record);
-  if (const auto goal = std::ranges::find_if(names, is_search_goal); goal != names.end()) {
+  if (const auto goal = algo::find_if(names, is_search_goal); goal != names.end()) {
     print_error(error_text(job.place() + ": " + reports::never_judged_text(result.record, *goal),
                            "run more seeds, or change the scenario so that it can happen"));
   }
-  std::erase_if(names, is_search_goal);
+  algo::erase_if(names, is_search_goal);
   if (!names.empty()) {
     print_error(
         error_text(job.place() + ": " + name_ranges(names) + " had nothing to check in any seed",
@@ -328,7 +330,7 @@ tl::expected<Searched, std::string> run_search(FuzzCommand command, Search& sear
     outputs.stream("jsonl", json_line(search.job.title(), trial));
   };
   options.on_progress = [&](const sim::FuzzProgress& now) {
-    progress.show_search(now);
+    show_search(progress, now);
     chronicle.on_progress(now);
   };
   report_checkup(options, command, search.job, outputs, progress);
@@ -526,7 +528,7 @@ Action read_flags(Args& args) {
   command.selection.expectations = false;
   command.runs_checkup = args.text("--seeds").empty();
   if (args.has("--around")) {
-    if (std::ranges::count(command.selection.overrides, "around", &sim::Override::path) != 0)
+    if (algo::count(command.selection.overrides, "around", &sim::Override::path) != 0)
       args.fail("--around cannot be combined with --set around");
     command.selection.overrides.push_back({"around", "true"});
   }

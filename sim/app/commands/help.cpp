@@ -65,7 +65,8 @@ const bool kRegistered = Commands::add(
                   {"help limits.settle-quiet", "Look up a field of a scenario."},
                   {"help vacuous", "Look up a verdict."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .needs = Part::servers});
 
 }  // namespace
 }  // namespace rejoin::app::help_command

@@ -4,16 +4,16 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/mutant.hpp"
 #include "reports/campaign/campaign_page.hpp"
-#include "reports/html.hpp"
+#include "reports/html/html.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/heartbeat.hpp"
 #include "sim/app/cli/load.hpp"
@@ -21,29 +21,16 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/outputs.hpp"
+#include "sim/app/planter.hpp"
 #include "sim/explore/fuzz/hunt.hpp"
 
 namespace rejoin::app {
 
-namespace {
-
-Planter planter = nullptr;
-bool is_planted = false;
-
-}  // namespace
-
-void set_planter(Planter plant) {
-  planter = plant;
-}
-void set_planted() {
-  is_planted = true;
-}
-
 sim::Work sound_work(const sim::RunOptions& run) {
-  if (!is_planted) return {};
+  if (!planter.is_planted) return {};
   // In a process of its own.
   return [work = sim::trial_work(run)](ByteView task) {
-    planter("");
+    planter.plant("");
     return work(task);
   };
 }
@@ -165,10 +152,10 @@ std::vector<HuntRow> hunt_rows(const HuntCommand& command, const std::vector<Bug
         return sim::hunt((plain && !swarms ? *plain : searches[i].swarm).scenario, *bugs[i],
                          options);
       };
-      planter(bugs[i]->name);
+      planter.plant(bugs[i]->name);
       HuntRow row{.bug = bugs[i], .swarms = swarms, .random = search(sim::Guide::random, "random")};
       if (!is_interrupted()) row.guided = search(sim::Guide::coverage, "guided");
-      planter("");
+      planter.plant("");
       progress.clear();
       if (is_interrupted()) return rows;
       rows.push_back(std::move(row));
@@ -264,7 +251,7 @@ CampaignRecord hunt_record(const HuntCommand& command, const std::vector<HuntRow
 
 ExitStatus execute(const HuntCommand& command) {
   const std::vector<const MutantSpec*>& bugs = command.bugs;
-  if (planter == nullptr) return run_sibling(command);
+  if (planter.plant == nullptr) return run_sibling(command);
   std::vector<BugSearch> searches;
   for (const MutantSpec* bug : bugs) {
     auto search = search_of(*bug);
@@ -278,8 +265,8 @@ ExitStatus execute(const HuntCommand& command) {
   const std::vector<HuntRow> rows = hunt_rows(command, searches);
   if (!outputs->takes_standard_output()) print(hunt_text(command, rows));
   CampaignRecord record = hunt_record(command, rows);
-  const bool missed = std::ranges::any_of(bugs, [&rows](const MutantSpec* bug) {
-    return std::ranges::none_of(rows, [bug](const HuntRow& row) {
+  const bool missed = algo::any_of(bugs, [&rows](const MutantSpec* bug) {
+    return algo::none_of(rows, [bug](const HuntRow& row) {
       return row.bug == bug && row.random.found() + row.guided.found() != 0;
     });
   });

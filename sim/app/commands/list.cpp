@@ -3,8 +3,7 @@
 
 #include <unistd.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "reports/json.hpp"
 #include "sim/app/cli/shared_flags.hpp"
@@ -53,7 +52,7 @@ void put_core(reports::Page& page) {
     std::vector<ListEntry> entries;
     if (kind.entries != nullptr) entries = kind.entries();
     const std::size_t count = entries.size();
-    std::erase_if(entries, [](const ListEntry& each) { return each.rank == Rank::advanced; });
+    algo::erase_if(entries, [](const ListEntry& each) { return each.rank == Rank::advanced; });
     if (entries.empty()) {
       others.push_back(kind.name);
       continue;
@@ -79,7 +78,7 @@ std::string one_line_each(const ListKind& kind) {
     return out + "\n" + more + "\n";
   }
   std::vector<ListEntry> first = kind.entries();
-  const auto split = std::ranges::find(first, Rank::advanced, &ListEntry::rank);
+  const auto split = algo::find(first, Rank::advanced, &ListEntry::rank);
   const std::vector<ListEntry> rest(split, first.end());
   first.erase(split, first.end());
   reports::Page page(report_width(), wants_colour());
@@ -119,11 +118,11 @@ std::vector<ListEntry> entries_of(const ListKind& kind) {
   const Names core = core_scenario_names();
   std::vector<ListEntry> out;
   for (const auto& each : kind.names()) {
-    const bool is_core = std::ranges::count(core, each) != 0;
+    const bool is_core = algo::count(core, each) != 0;
     out.push_back(
         {.name = each.first, .help = each.second, .rank = is_core ? Rank::core : Rank::advanced});
   }
-  std::ranges::stable_sort(out, {}, &ListEntry::rank);
+  algo::stable_sort(out, {}, &ListEntry::rank);
   return out;
 }
 
@@ -162,7 +161,7 @@ ExitStatus list(const ListCommand& command) {
     return kind->show(command.name, command.is_brief);
   } else if (!command.name.empty()) {
     const std::vector<ListEntry> entries = kind->entries();
-    const auto found = std::ranges::find_if(
+    const auto found = algo::find_if(
         entries, [&](const ListEntry& each) { return is_called(each, command.name); });
     if (found == entries.end()) return no_such_name(*kind, command.name);
     put_entry(page, *found);
@@ -217,7 +216,8 @@ const bool kRegistered = Commands::add(
      .examples = {{"list mechanisms -v", "Show the repair mechanisms and their guarantees."},
                   {"list scenarios t0-t5 > mine.yaml", "Copy a built-in scenario to edit it."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .needs = Part::servers});
 
 }  // namespace
 }  // namespace rejoin::app::list_command

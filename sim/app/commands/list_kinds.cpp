@@ -1,9 +1,10 @@
 // The kinds of `rejoin list`: what is registered, with what a file needs to know to use it.
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/commands/list.hpp"
 
 #include <algorithm>
 #include <array>
-#include <set>
 
 #include "model/check.hpp"
 #include "model/distribution.hpp"
@@ -56,7 +57,7 @@ template <class Specs, class Describe>
 std::vector<ListEntry> entries_of(const Specs& specs, Describe describe) {
   std::vector<ListEntry> out;
   for (const auto& spec : specs) describe(spec, out.emplace_back(entry_of(spec)));
-  std::ranges::stable_sort(out, {}, &ListEntry::rank);
+  algo::stable_sort(out, {}, &ListEntry::rank);
   return out;
 }
 template <auto All>
@@ -75,7 +76,7 @@ void put_refusals(const MechanismSpec& spec, ListEntry& entry) {
     options.store.versions = scheme;
     const std::string why = spec.refuses(options, default_params(spec.params));
     if (why.empty()) continue;
-    auto known = std::ranges::find(refused, why, [](auto& each) { return each.first; });
+    auto known = algo::find(refused, why, [](auto& each) { return each.first; });
     if (known == refused.end()) known = refused.emplace(known, why, "");
     append_item(known->second, to_name(scheme));
   }
@@ -108,8 +109,8 @@ std::vector<ListEntry> replications() {
 std::vector<ListEntry> presets() {
   static constexpr std::string_view kItem = "  - ";
   std::vector<PresetSpec> visible(Presets::all().begin(), Presets::all().end());
-  std::erase_if(visible,
-                [](const PresetSpec& each) { return Mechanisms::find(each.name) != nullptr; });
+  algo::erase_if(visible,
+                 [](const PresetSpec& each) { return Mechanisms::find(each.name) != nullptr; });
   return entries_of(visible, [](const PresetSpec& spec, ListEntry& entry) {
     for (const std::string& line : split_at(spec.settings, "\n")) {
       if (line.starts_with(kItem)) {
@@ -209,7 +210,7 @@ std::vector<ListEntry> top_level_fields() {
                    .help = std::string(field.help),
                    .example = std::string(field.example)});
   }
-  std::ranges::stable_sort(out, {}, &ListEntry::name);
+  algo::stable_sort(out, {}, &ListEntry::name);
   return out;
 }
 
@@ -248,7 +249,7 @@ std::vector<ListEntry> workloads() {
       entry.notes.emplace_back(function.name, function.help);
     }
   }
-  std::ranges::stable_sort(out, {}, &ListEntry::rank);
+  algo::stable_sort(out, {}, &ListEntry::rank);
   return out;
 }
 
@@ -298,7 +299,7 @@ void put_params(reports::Page& page, const std::vector<ParamSpec>& params) {
 
 // Prints the guarantees of each mechanism. Columns are numbered, because the names would not fit.
 void put_promises(reports::Page& page) {
-  std::set<std::string_view> promised;
+  TreeSet<std::string_view> promised;
   for (const MechanismSpec& spec : Mechanisms::all()) {
     promised.insert(spec.promises.begin(), spec.promises.end());
   }
@@ -315,7 +316,7 @@ void put_promises(reports::Page& page) {
   for (const MechanismSpec& spec : Mechanisms::all()) {
     std::vector<reports::Cell> row = {{std::string(spec.name), Paint::strong}};
     for (const std::string_view name : promised) {
-      const bool mark = std::ranges::count(spec.promises, name) != 0;
+      const bool mark = algo::count(spec.promises, name) != 0;
       row.push_back({mark ? "x" : "-", mark ? Paint::good : Paint::dim});
     }
     matrix.rows.push_back(std::move(row));

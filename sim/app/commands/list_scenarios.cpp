@@ -4,9 +4,10 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/commands/list.hpp"
@@ -76,8 +77,8 @@ Names own_files() {
   return out;
 }
 
-std::map<std::string_view, std::vector<const BuiltinFile*>> by_folder() {
-  std::map<std::string_view, std::vector<const BuiltinFile*>> out;
+TreeMap<std::string_view, std::vector<const BuiltinFile*>> by_folder() {
+  TreeMap<std::string_view, std::vector<const BuiltinFile*>> out;
   for (const BuiltinFile& file : sim::builtin_files()) out[group_of(file)].push_back(&file);
   return out;
 }
@@ -95,7 +96,7 @@ bool list_folder(const std::string& name, bool is_brief) {
     if (name.empty() ? is_brief : name != folder && name != std::string(folder) + "/") continue;
     const auto is_core = [](const BuiltinFile* file) { return sim::is_core(*file); };
     std::ranges::stable_partition(files, is_core);
-    if (name.empty()) std::erase_if(files, is_core);
+    if (name.empty()) algo::erase_if(files, is_core);
     put_files(page, folder.empty() ? "scenarios" : folder, names_of_files(files), true);
   }
   std::string out = page.take();
@@ -114,7 +115,7 @@ void put_scenario_folders(reports::Page& page) {
   reports::Table table{.columns = {{""}, {""}}, .rows = {}};
   for (const auto& [folder, files] : by_folder()) {
     if (folder.empty()) continue;
-    const auto example = std::ranges::find_if(
+    const auto example = algo::find_if(
         files, [](const BuiltinFile* file) { return !file->name.ends_with("/base.yaml"); });
     table.rows.push_back(
         {{std::string(folder), reports::Paint::strong},

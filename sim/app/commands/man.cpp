@@ -30,7 +30,8 @@ const bool kRegistered = Commands::add(
                   {"man run > ~/.local/share/man/man1/rejoin-run.1",
                    "Install it for `man rejoin-run`."}},
      .flags = declare_flags,
-     .read = read_flags});
+     .read = read_flags,
+     .needs = Part::servers});
 
 }  // namespace
 }  // namespace rejoin::app::man_command

@@ -1,10 +1,10 @@
 #include "sim/app/commands/play.hpp"
 
-#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "reports/html.hpp"
+#include "model/algo.hpp"
+#include "reports/html/html.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/browser.hpp"
@@ -22,8 +22,7 @@ namespace {
 // What runs code of others has the folder of that code among its parameters.
 bool runs_outside(const std::vector<sim::Vocabulary::Plugin>& among, const std::string& name) {
   const auto* const plugin = sim::find_plugin(among, name);
-  return plugin != nullptr &&
-         std::ranges::count(plugin->params, ParamType::folder, &ParamSpec::type) != 0;
+  return plugin != nullptr && algo::count(plugin->params, ParamType::folder, &ParamSpec::type) != 0;
 }
 
 // The file as it was written; none: it extends one that a page does not have.

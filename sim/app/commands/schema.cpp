@@ -14,7 +14,8 @@ const bool kRegistered = Commands::add(
      .details = "The schema describes every key, including those of the plugins in this build.",
      .examples = {{"schema > schema.json", "Save it, so that editors complete and check keys."},
                   {"schema | jq '.properties | keys'", "List the top-level keys of a scenario."}},
-     .read = [](Args& /*args*/) { return printing(sim::json_schema(vocabulary())); }});
+     .read = [](Args& /*args*/) { return printing(sim::json_schema(vocabulary())); },
+     .needs = Part::servers});
 
 }  // namespace
 }  // namespace rejoin::app::schema_command

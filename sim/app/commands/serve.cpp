@@ -1,8 +1,7 @@
 // `rejoin serve`: runs a scenario's built-in cluster as real processes.
 #include <fmt/format.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/text/strings.hpp"
@@ -66,7 +65,7 @@ tl::expected<std::vector<serve::Endpoint>, std::string> endpoints_of(const Serve
     if (!serve::is_ipv4_address(endpoint.ip))
       return tl::unexpected("--insecure-addresses: `" + text +
                             "` is not an address such as 10.0.0.1 or 10.0.0.1:7379");
-    if (std::ranges::count(out, endpoint) != 0)
+    if (algo::count(out, endpoint) != 0)
       return tl::unexpected("--insecure-addresses has " + endpoint.text() + " twice");
     out.push_back(endpoint);
   }
@@ -167,7 +166,7 @@ Action read_flags(Args& args) {
                              .syncs = !args.has("--unsafe-no-fsync")};
   check_file_count(args, command.selection.files);
   const auto has_port = [](const std::string& each) { return each.find(':') != std::string::npos; };
-  if (!command.addresses.empty() && std::ranges::all_of(command.addresses, has_port))
+  if (!command.addresses.empty() && algo::all_of(command.addresses, has_port))
     args.forbid({"--port"}, "has no effect, because every address has a port");
   return std::bind_front(serve_file, command);
 }

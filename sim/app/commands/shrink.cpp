@@ -16,6 +16,7 @@
 #include "sim/app/inputs/inputs.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/app/outputs/portrait.hpp"
+#include "sim/app/search/progress.hpp"
 #include "sim/explore/budget.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"

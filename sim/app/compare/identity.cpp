@@ -1,8 +1,8 @@
 #include "sim/app/compare/identity.hpp"
 
-#include <algorithm>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "sim/os/file.hpp"
 #include "sim/scenario/merge/presets.hpp"
@@ -36,7 +36,7 @@ Fingerprints fingerprints_of(const std::vector<sim::Tree>& trees,
 // Older versions ignored names that start with `x-`. Returns whether there were any.
 bool drop_x_names(sim::Tree& tree) {
   bool has_any =
-      std::erase_if(tree.entries, [](auto& entry) { return sim::is_ignored(entry.key); }) != 0;
+      algo::erase_if(tree.entries, [](auto& entry) { return sim::is_ignored(entry.key); }) != 0;
   for (sim::Entry& entry : tree.entries) {
     if (entry.key != "input") has_any |= drop_x_names(entry.value);
   }
@@ -60,9 +60,9 @@ ScenarioIdentity identity_of(const Job& job, const std::vector<sim::Scenario>& i
   const bool has_x_names = drop_x_names(file);
   out.older = fingerprints_of({file}, overrides);
   out.is_older_complete = !has_x_names && (is_whole_file || incidents.size() == 1);
-  out.is_shipped = sim::is_builtin(job.file) ||
-                   std::ranges::count(sim::builtin_files(), os::read_or_empty(job.file),
-                                      &sim::BuiltinFile::text) != 0;
+  out.is_shipped =
+      sim::is_builtin(job.file) ||
+      algo::count(sim::builtin_files(), os::read_or_empty(job.file), &sim::BuiltinFile::text) != 0;
   out.uses_preset = sim::has_preset_values(job.scenario.tree());
   return out;
 }

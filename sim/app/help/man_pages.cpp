@@ -1,5 +1,5 @@
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/help/help.hpp"
 
@@ -9,7 +9,7 @@ namespace {
 
 // Escapes text so that roff shows each character as it is typed. Text in backquotes becomes bold.
 std::string roff(std::string_view text) {
-  static const std::map<char, std::string> escapes = {
+  static const TreeMap<char, std::string> escapes = {
       {'\\', "\\(rs"}, {'-', "\\-"},   {'\'', "\\(aq"}, {'"', "\\(dq"},
       {'^', "\\(ha"},  {'~', "\\(ti"}, {'\n', " "}};
   std::string out;

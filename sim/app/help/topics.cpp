@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
@@ -46,9 +47,9 @@ const std::vector<ManualPage>& pages() {
     std::vector<ManualPage> out;
     for (const auto& [name, text] : sim::embedded_files(manual_data()))
       out.push_back({std::string(name.substr(0, name.rfind('.'))), text});
-    std::ranges::stable_sort(out, {}, [](const ManualPage& page) {
+    algo::stable_sort(out, {}, [](const ManualPage& page) {
       const Words order = {"", "guides/", "store/", "reference/", "results/"};
-      return std::ranges::find(order, page.path.substr(0, page.path.find('/') + 1)) - order.begin();
+      return algo::find(order, page.path.substr(0, page.path.find('/') + 1)) - order.begin();
     });
     return out;
   }();
@@ -56,7 +57,7 @@ const std::vector<ManualPage>& pages() {
 }
 
 const ManualPage& page_at(std::string_view path) {
-  const auto found = std::ranges::find(pages(), path, &ManualPage::path);
+  const auto found = algo::find(pages(), path, &ManualPage::path);
   CHECK_THAT(found != pages().end());
   return *found;
 }
@@ -72,7 +73,7 @@ bool has_name(std::string_view text, std::string_view word) {
 // The heading, and everything up to the next one of its level.
 Blocks section_of(const ManualPage& page, std::string_view title) {
   const auto is_heading = [](const Block& each) { return each.kind == Block::Kind::heading; };
-  const auto first = std::ranges::find_if(page.blocks(), [&](const Block& each) {
+  const auto first = algo::find_if(page.blocks(), [&](const Block& each) {
     return is_heading(each) &&
            (has_name(each.text, title) || markdown::anchor_of(each.text) == title);
   });
@@ -90,7 +91,7 @@ Blocks rows_of(const Blocks& blocks, std::string_view word) {
     if (block.kind == Block::Kind::heading) heading = &block;
     for (std::size_t i = 1; i < block.rows.size() && heading != nullptr; ++i) {
       const auto names_word = [word](const std::string& name) { return has_name(name, word); };
-      if (std::ranges::none_of(split_at(block.rows[i].front(), ", "), names_word)) continue;
+      if (algo::none_of(split_at(block.rows[i].front(), ", "), names_word)) continue;
       out.push_back(*heading);
       out.push_back({.kind = Block::Kind::table, .rows = {block.rows.front(), block.rows[i]}});
     }
@@ -126,7 +127,7 @@ Blocks field_blocks(const std::string& path, bool with_row) {
 
 Blocks verdict_blocks(const std::string& word) {
   const Blocks& all = page_at(kVerdictsPage).blocks();
-  const auto table = std::ranges::find(all, Block::Kind::table, &Block::kind);
+  const auto table = algo::find(all, Block::Kind::table, &Block::kind);
   return rows_of({all.begin(), table == all.end() ? table : table + 1}, word);
 }
 
@@ -144,8 +145,8 @@ Words links_of(const ManualPage& page) {
   Words out;
   for (const std::string& link : page.document().links) {
     const std::string path = sim::file_beside(page.path, link.substr(0, link.find(".md")));
-    if (path != page.path && std::ranges::count(pages(), path, &ManualPage::path) != 0 &&
-        std::ranges::count(out, path) == 0)
+    if (path != page.path && algo::count(pages(), path, &ManualPage::path) != 0 &&
+        algo::count(out, path) == 0)
       out.push_back(path);
   }
   return out;
@@ -195,18 +196,17 @@ std::string definition_of(const std::string& word) {
     parts.push_back("See also: rejoin help " + ours + "\n");
   if (const Words path = split_at(word, "."); parts.empty() && path.size() > 1) {
     // A plugin, as in `nemesis.faults.crash`.
-    if (!field_blocks(path.front(), true).empty() &&
-        std::ranges::count(listed_words(), path.back()) != 0)
+    if (!field_blocks(path.front(), true).empty() && algo::count(listed_words(), path.back()) != 0)
       return meanings_of(path.back());
     // The parameter of a plugin, as in `cluster.system.program.retries`.
     const auto has_it = [&path](const ListEntry& entry) {
       return is_called(entry, path[path.size() - 2]) &&
-             std::ranges::any_of(entry.params, [&path](const ParamSpec& each) {
+             algo::any_of(entry.params, [&path](const ParamSpec& each) {
                return same_name(each.name, path.back());
              });
     };
     for (const ListKind& kind : list_kinds()) {
-      if (kind.entries != nullptr && std::ranges::any_of(kind.entries(), has_it))
+      if (kind.entries != nullptr && algo::any_of(kind.entries(), has_it))
         return meanings_of(path[path.size() - 2]);
     }
     // The fields of a system may also stand below its name.
@@ -236,7 +236,7 @@ std::string topic_text(const std::string& topic) {
   if (!called.empty()) {
     others.erase(others.begin());
     for (std::string& link : links_of(*called.front())) {
-      if (std::ranges::count(others, link) == 0) others.push_back(std::move(link));
+      if (algo::count(others, link) == 0) others.push_back(std::move(link));
     }
     return text_of(called.front()->blocks(), others);
   }

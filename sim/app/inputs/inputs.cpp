@@ -9,7 +9,7 @@
 #include "sim/explore/enumerate/enumerate.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/fuzz/migration.hpp"
-#include "sim/explore/signature.hpp"
+#include "sim/rerun/signature.hpp"
 #include "sim/scenario/parse/builtin.hpp"
 
 namespace rejoin::app {
@@ -42,7 +42,7 @@ std::vector<std::string> state_files_in(const std::string& directory) {
 }  // namespace input_paths
 
 Inputs& Inputs::add_file(const std::string& path, const std::string& role) {
-  if (!path.empty()) roles_.emplace(input_paths::resolved(path), role);
+  if (!path.empty()) roles_.emplace(input_paths::resolved(path).string(), role);
   return *this;
 }
 

@@ -8,12 +8,12 @@
 // It does not know the files that the user's code opens by itself, such as imported modules.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/app/cli/load.hpp"
 
 namespace rejoin::app {
@@ -47,7 +47,7 @@ class Inputs {
   // Null if the file is not an input.
   [[nodiscard]] const std::string* role_of(const std::string& path) const;
 
-  std::map<std::string, std::string> roles_{{"/proc/self/exe", "this program"}};  // by path
+  TreeMap<std::string, std::string> roles_{{"/proc/self/exe", "this program"}};  // by path
 };
 
 }  // namespace rejoin::app

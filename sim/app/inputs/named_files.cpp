@@ -1,11 +1,12 @@
 #include "sim/app/inputs/named_files.hpp"
 
-#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/scenario/parse/tree.hpp"
 
@@ -21,7 +22,7 @@ bool is_code_plugin(const std::string& name) {
   const auto is_among = [&name](const auto& plugins) {
     const auto* const plugin = sim::find_plugin(plugins, name);
     return plugin != nullptr &&
-           std::ranges::count(plugin->params, ParamType::folder, &ParamSpec::type) != 0;
+           algo::count(plugin->params, ParamType::folder, &ParamSpec::type) != 0;
   };
   const sim::Vocabulary& all = vocabulary();
   return is_among(all.systems) || is_among(all.mechanisms) || is_among(all.invariants);
@@ -29,7 +30,7 @@ bool is_code_plugin(const std::string& name) {
 
 // The keys of candidates, conditions and features are dotted paths.
 bool introduces_code(const std::string& path) {
-  return std::ranges::any_of(split_at(path, "."), [](const std::string& key) {
+  return algo::any_of(split_at(path, "."), [](const std::string& key) {
     return key == "system" || key == "roles" || key == "setup" || key == "run" ||
            key == "command" || is_code_plugin(key);
   });
@@ -62,10 +63,10 @@ class Finder {
     }
   }
 
-  [[nodiscard]] std::set<std::string> files() const {
-    std::set<std::string> out;
+  [[nodiscard]] TreeSet<std::string> files() const {
+    TreeSet<std::string> out;
     const auto add = [&out](const fs::path& file) {
-      if (std::error_code ignored; fs::is_regular_file(file, ignored)) out.insert(file);
+      if (std::error_code ignored; fs::is_regular_file(file, ignored)) out.insert(file.string());
     };
     for (const fs::path& directory : working_directories()) {
       for (const std::string& word : words_) {
@@ -84,8 +85,8 @@ class Finder {
 
  private:
   // A word may change the directory, as in `folder: server` or `cd server && ./start`.
-  [[nodiscard]] std::set<fs::path> working_directories() const {
-    std::set<fs::path> out = directories_;
+  [[nodiscard]] TreeSet<fs::path> working_directories() const {
+    TreeSet<fs::path> out = directories_;
     for (const fs::path& directory : directories_) {
       for (const std::string& word : words_) {
         if (std::error_code ignored; fs::is_directory(directory / word, ignored))
@@ -95,23 +96,23 @@ class Finder {
     return out;
   }
 
-  std::set<fs::path> directories_{"."};
-  std::set<std::string> words_;
-  std::set<std::string> programs_;  // words that a shell may look up in PATH
+  TreeSet<fs::path> directories_{"."};
+  TreeSet<std::string> words_;
+  TreeSet<std::string> programs_;  // words that a shell may look up in PATH
   // Directories as unmodified programs see them, each with its path on the host.
-  std::set<std::pair<std::string, std::string>> mounts_{{"/app/", "."}};
+  TreeSet<std::pair<std::string, std::string>> mounts_{{"/app/", "."}};
 };
 
 }  // namespace
 }  // namespace named_files
 
-std::set<std::string> files_named_by(const std::string& command) {
+TreeSet<std::string> files_named_by(const std::string& command) {
   named_files::Finder finder;
   finder.add_text(command);
   return finder.files();
 }
 
-std::set<std::string> files_named_by(const sim::Scenario& scenario) {
+TreeSet<std::string> files_named_by(const sim::Scenario& scenario) {
   named_files::Finder finder;
   for (const std::string& file : scenario.files())
     finder.add_directory(std::filesystem::path(file).parent_path());

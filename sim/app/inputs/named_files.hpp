@@ -3,17 +3,17 @@
 // Commands are not interpreted. Any word that is the path of a file counts.
 #pragma once
 
-#include <set>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
 
 // For a shell command that runs in the working directory.
-[[nodiscard]] std::set<std::string> files_named_by(const std::string& command);
+[[nodiscard]] TreeSet<std::string> files_named_by(const std::string& command);
 // Handlers, libraries, programs, checkers, scripts and configuration files. It reads the file as
 // written, so it covers every alternative of a pick, and every incident and candidate.
-[[nodiscard]] std::set<std::string> files_named_by(const sim::Scenario& scenario);
+[[nodiscard]] TreeSet<std::string> files_named_by(const sim::Scenario& scenario);
 
 }  // namespace rejoin::app

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <set>
 
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/printable.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/os/file.hpp"
 
@@ -117,7 +117,7 @@ std::string existing_baseline_path(const std::string& scenario, const std::strin
 std::vector<std::string> saved_baselines(const std::string& scenario) {
   std::vector<std::string> out;
   std::error_code error;
-  for (const std::string& folder : std::set{baselines_of(scenario), older_baselines_of(scenario)}) {
+  for (const std::string& folder : TreeSet{baselines_of(scenario), older_baselines_of(scenario)}) {
     for (const auto& entry : fs::directory_iterator(folder, error)) {
       const std::string name = entry.path().stem();
       if (entry.path() == existing_baseline_path(scenario, name)) out.push_back(name);

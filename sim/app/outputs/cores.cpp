@@ -1,12 +1,13 @@
 #include "sim/app/outputs/cores.hpp"
 
 #include <filesystem>
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
-#include "sim/linux/captures.hpp"
 #include "sim/run/run.hpp"
 #include "sim/system/observer.hpp"
+#include "sim/system/programs/captures.hpp"
 
 namespace rejoin::app {
 
@@ -23,7 +24,7 @@ class Downtime final : public sim::RunObserver {
   void on_fact(MonotonicTime at, std::uint64_t /*event*/, const FactSource& source,
                const Fact& fact) override {
     if (const auto* const injected = std::get_if<fact::FaultInjected>(&fact);
-        injected != nullptr && std::ranges::count(injected->nodes, node_) != 0) {
+        injected != nullptr && algo::count(injected->nodes, node_) != 0) {
       step_ = ", after step " + injected->label + " (" + injected->target + ")";
     }
     if (source.node != node_) return;

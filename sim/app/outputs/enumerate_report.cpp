@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "reports/json.hpp"
 #include "reports/requests.hpp"
@@ -249,7 +250,7 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
   }
   const auto is_shown = [&](const RequestOutcome& each) {
     if (!result.exhausted || progress.failed != 0) return each.is_ruled_out();
-    return reports::is_missed(each) && std::ranges::count(result.never_judged, each.name) == 0;
+    return reports::is_missed(each) && algo::count(result.never_judged, each.name) == 0;
   };
   for (const std::string& line : reports::brief_omission_sentences(progress.scope, is_shown))
     page.paragraph(line, 0, 0, Paint::warn);

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/app/cli/load.hpp"
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/workers.hpp"
 
 namespace rejoin::app {
 

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "sim/app/outputs/browser.hpp"
 #include "sim/app/outputs/results_folder.hpp"
@@ -23,7 +23,7 @@ std::optional<OutRequest> read_out_word(Args& args, const FormatInfos& formats,
   const std::size_t equals = word.find('=');
   const bool has_file = equals != std::string::npos;
   const std::string name = word.substr(0, equals);
-  const auto named = std::ranges::find(formats, name, &FormatInfo::name);
+  const auto named = algo::find(formats, name, &FormatInfo::name);
   if (named != formats.end()) {
     if (has_file && equals + 1 == word.size()) {
       args.reject("--out", word, "names no file",
@@ -73,7 +73,7 @@ std::string path_of(const OutRequest& request, const Outputs::Place& place) {
 }  // namespace
 
 const OutRequest* OutRequests::find(std::string_view format) const {
-  const auto found = std::ranges::find(all, format, [](auto& each) { return each.format.name; });
+  const auto found = algo::find(all, format, [](auto& each) { return each.format.name; });
   return found == all.end() ? nullptr : &*found;
 }
 
@@ -160,7 +160,7 @@ tl::expected<Outputs, std::string> Outputs::open(const OutRequests& requests, co
 }
 
 bool Outputs::takes_standard_output() const {
-  return std::ranges::any_of(targets_, [](const Target& target) {
+  return algo::any_of(targets_, [](const Target& target) {
     return target.file != nullptr && target.file->path() == "-";
   });
 }

@@ -18,6 +18,7 @@
 
 #include "sim/app/cli/args.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/inputs/inputs.hpp"
 #include "sim/app/outputs/output_file.hpp"
 
@@ -48,9 +49,6 @@ template <class Record>
   }
   return out;
 }
-
-inline constexpr CommandSpec::Path kResultsPath = {
-    "results/SCENARIO/TIME/", "Reports without a file name; `latest` links to the newest."};
 
 struct OutRequest {
   FormatInfo format;

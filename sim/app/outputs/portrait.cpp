@@ -4,8 +4,8 @@
 #include <limits>
 
 #include "model/time.hpp"
+#include "sim/app/cli/trace.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/app/outputs/trace.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::app {

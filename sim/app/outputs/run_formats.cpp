@@ -1,12 +1,12 @@
 #include "sim/app/outputs/run_formats.hpp"
 
 #include "model/listing.hpp"
+#include "reports/export/history.hpp"
 #include "reports/export/pictures.hpp"
-#include "reports/history.hpp"
-#include "reports/html.hpp"
+#include "reports/export/tables.hpp"
+#include "reports/html/html.hpp"
+#include "reports/html/run_page.hpp"
 #include "reports/run/report.hpp"
-#include "reports/run/run_page.hpp"
-#include "reports/run/tables.hpp"
 #include "sim/app/outputs/run_sarif.hpp"
 #include "sim/history/formats/export.hpp"
 #include "sim/invariants/workload_checker.hpp"
@@ -14,12 +14,6 @@
 namespace rejoin::app {
 
 namespace {
-
-std::vector<std::vector<RunRecord>> records_of(const FinishedFiles& all) {
-  std::vector<std::vector<RunRecord>> out;
-  for (const Finished& each : all) out.push_back(each.trials);
-  return out;
-}
 
 reports::CheckerParams checker_params_of(const SingleRun& run) {
   reports::CheckerParams out;
@@ -43,11 +37,6 @@ RunRecord exported_record(const SingleRun& run) {
 }
 
 }  // namespace
-
-std::string json_of(const FinishedFiles& all) {
-  return all.size() == 1 ? reports::json_report(all.front().trials)
-                         : reports::json_report_of_files(records_of(all));
-}
 
 const Formats<FinishedFiles>& summary_formats() {
   static const Formats<FinishedFiles> rows = {

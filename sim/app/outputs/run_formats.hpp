@@ -1,24 +1,15 @@
 // The formats of `rejoin run --out`.
 #pragma once
 
-#include <span>
 #include <string>
 #include <vector>
 
 #include "model/run_events.hpp"
 #include "model/run_record.hpp"
 #include "sim/app/outputs/outputs.hpp"
+#include "sim/app/runner/run_extension.hpp"
 
 namespace rejoin::app {
-
-// All runs of one scenario file.
-struct Finished {
-  const Job* job = nullptr;
-  std::vector<RunRecord> trials;
-  std::string text;                   // the full report, without colours
-  std::vector<std::string> commands;  // that reproduce the trials
-};
-using FinishedFiles = std::span<const Finished>;
 
 // One run, written as soon as it ends so that its history and events need not be kept.
 struct SingleRun {
@@ -33,8 +24,5 @@ struct SingleRun {
 [[nodiscard]] const Formats<FinishedFiles>& summary_formats();
 [[nodiscard]] const Formats<SingleRun>& history_formats();
 [[nodiscard]] const Formats<SingleRun>& picture_formats();
-
-// One object for one file, an array for several.
-[[nodiscard]] std::string json_of(const FinishedFiles& all);
 
 }  // namespace rejoin::app

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "reports/measured/measured.hpp"
+#include "model/algo.hpp"
 #include "reports/requests.hpp"
 #include "reports/run/aggregate.hpp"
+#include "reports/run/measured_table.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/explore/signature.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/invariants/invariant.hpp"
+#include "sim/rerun/signature.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::app {
@@ -25,7 +26,7 @@ int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
   }
   if (last == nullptr) return 0;
   const Schedule schedule = job.schedule(record.seed);
-  const auto step = std::ranges::find(schedule.timeline, last->label, &Step::label);
+  const auto step = algo::find(schedule.timeline, last->label, &Step::label);
   if (step == schedule.timeline.end()) return 0;
   const sim::Diagnostic written = job.scenario.at(step->where, {});
   return written.file == job.file ? written.line : 0;

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/printable.hpp"
 #include "model/wire.hpp"
 #include "reports/campaign/checkup.hpp"
@@ -17,11 +18,11 @@ namespace {
 
 std::string command_of(const std::string& incident, const Job& job, Selection selection) {
   // The checkup runs each incident as it is written.
-  std::erase_if(selection.overrides, [](const auto& each) { return each.path == "around"; });
+  algo::erase_if(selection.overrides, [](const auto& each) { return each.path == "around"; });
   selection.overrides.push_back({kIncidentPath, incident});
   const auto& all = job.scenario.checkup();
   const std::uint64_t seed =
-      std::ranges::find(all, incident, &sim::CheckupIncident::name)->variation.weather;
+      algo::find(all, incident, &sim::CheckupIncident::name)->variation.weather;
   const bool expects = job.scenario.merged().find("expect:") != std::string::npos;
   return program_words() + " run " + shell_word(job.file) +
          (seed == job.scenario.seed() ? "" : " --seed " + std::to_string(seed)) +

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/wire.hpp"
 #include "reports/terminal/page.hpp"
@@ -191,8 +192,7 @@ ExitStatus RunSources::write_chunk(sim::CompareOptions options) {
     return task.strategy < plan_.scenarios.size() && task.cell < plan_.record.cells();
   };
   const sim::SeedRange& range = command_.seeds;
-  if (!all || range.first == 0 || range.last > all->size() ||
-      !std::ranges::all_of(*all, is_known)) {
+  if (!all || range.first == 0 || range.last > all->size() || !algo::all_of(*all, is_known)) {
     return fail_with(
         error_text("--chunk: `" + list + "` does not list the runs " + sim::seeds_word(range),
                    "--on writes that file; --chunk is only for its tasks"));

@@ -1,19 +1,20 @@
 #include "sim/app/search/failure_pages.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/release.hpp"
-#include "reports/run/run_page.hpp"
+#include "reports/html/run_page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/explore/explain/explain.hpp"
-#include "sim/explore/file_warnings.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/rerun/file_warnings.hpp"
+#include "sim/rerun/run_causes.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
 #include "sim/run/causes/why.hpp"
 #include "sim/scenario/parse/tree.hpp"
@@ -49,7 +50,7 @@ struct Replay {
 
 std::string incident_of(const CampaignRecord& record) {
   const std::vector<RequestOutcome>& all = record.scope.requests.outcomes;
-  const auto found = std::ranges::find(all, RequestKind::incident, &RequestOutcome::kind);
+  const auto found = algo::find(all, RequestKind::incident, &RequestOutcome::kind);
   return found == all.end() ? "" : found->name;
 }
 
@@ -57,7 +58,7 @@ std::string incident_of(const CampaignRecord& record) {
 std::string page_of(const Replay& replay) {
   const auto jobs = load_open({.files = {replay.file}});
   if (!jobs) return {};
-  const auto own = std::ranges::find(*jobs, replay.incident, &Job::incident);
+  const auto own = algo::find(*jobs, replay.incident, &Job::incident);
   const Job& job = own == jobs->end() ? jobs->front() : *own;
   const Schedule schedule = job.schedule(replay.seed.value_or(job.first_seed));
   RunEvents events;
@@ -77,10 +78,10 @@ std::string page_of(const Replay& replay) {
   record.file = job.file;
   sim::add_file_warnings(job.scenario, record);
   const std::vector<sim::Signature> shown = sim::signatures_of(record);
-  auto subject = std::ranges::find(shown, replay.symptom, [&record](const sim::Signature& each) {
+  auto subject = algo::find(shown, replay.symptom, [&record](const sim::Signature& each) {
     return sim::sentence_of(each, record);
   });
-  const auto named = std::ranges::find_if(shown, [&replay](const sim::Signature& each) {
+  const auto named = algo::find_if(shown, [&replay](const sim::Signature& each) {
     return sim::is_saved_as(each, sim::without_settings(replay.slug));
   });
   if (named != shown.end()) subject = named;

@@ -9,14 +9,15 @@
 #include "model/hash.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
+#include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/os/file.hpp"
-#include "sim/wire/proto_types.hpp"
 
 namespace rejoin::app {
 namespace {
 
-void add_named_files(const Params& params, std::map<std::string, std::string>& out) {
+void add_named_files(const Params& params, TreeMap<std::string, std::string>& out) {
   const auto folder = params.all().find("folder");
   if (folder == params.all().end() || !std::holds_alternative<std::string>(folder->second)) return;
   for (const auto& [name, value] : params.all()) {
@@ -35,7 +36,7 @@ void add_named_files(const Params& params, std::map<std::string, std::string>& o
 }
 
 // Adds the commands of requests, the files of TLS, and the .proto files with their imports.
-void add_request_files(const SystemOptions& system, std::map<std::string, std::string>& out) {
+void add_request_files(const SystemOptions& system, TreeMap<std::string, std::string>& out) {
   if (!system.params.has("folder")) return;
   const std::filesystem::path folder = system.params.get<std::string>("folder");
   const auto add = [&](const std::string& words) {
@@ -68,9 +69,7 @@ void add_request_files(const SystemOptions& system, std::map<std::string, std::s
   std::vector<std::string> paths;
   for (const std::string& path : all.proto)
     paths.push_back((folder / (path.starts_with("/app/") ? path.substr(5) : path)).string());
-  const auto types = sim::wire::ProtoTypes::from_files(paths);
-  if (!types) return;  // Reading the scenario reports that.
-  for (const auto& [path, text] : (*types)->sources()) {
+  for (const auto& [path, text] : spec_of(system)->read_protos(paths)) {
     const auto name = std::filesystem::path(path).lexically_normal().lexically_proximate(folder);
     out[name.string()] = short_hash(text);
   }
@@ -82,8 +81,8 @@ std::string short_hash(std::string_view bytes) {
   return fmt::format("{:012x}", hash64(bytes) >> 16U);
 }
 
-std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
-  std::map<std::string, std::string> out;
+TreeMap<std::string, std::string> hashes_of_code(const Schedule& schedule) {
+  TreeMap<std::string, std::string> out;
   for (const SystemOptions* const system : systems_in(schedule.cluster)) {
     const Deployment& deployment = system->deployment;
     std::string words = deployment.driver;

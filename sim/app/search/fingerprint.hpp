@@ -2,11 +2,11 @@
 // one.
 #pragma once
 
-#include <map>
 #include <string>
 #include <string_view>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/commands.hpp"
 
 namespace rejoin::app {
@@ -14,7 +14,7 @@ namespace rejoin::app {
 // Twelve hexadecimal digits.
 [[nodiscard]] std::string short_hash(std::string_view bytes);
 // By name, of the files beside the scenario that a hosted system or judge names: `python3 node.py`.
-[[nodiscard]] std::map<std::string, std::string> hashes_of_code(const Schedule& schedule);
+[[nodiscard]] TreeMap<std::string, std::string> hashes_of_code(const Schedule& schedule);
 // The folder, or one in it: what --sync, --system and --set make of a scenario is another one.
 [[nodiscard]] std::string folder_for(const std::string& folder, const Selection& selection);
 

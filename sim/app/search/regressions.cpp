@@ -2,8 +2,10 @@
 
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/wire.hpp"
 #include "reports/measured/measured.hpp"
+#include "reports/run/measured_table.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
@@ -66,7 +68,7 @@ void add_missed_measurements(const Job& job, std::vector<RunRecord>& trials,
   if (table == nullptr) return;
   record.warnings.insert(record.warnings.end(), table->warnings.begin(), table->warnings.end());
   for (const MeasuredRow& row : table->rows) {
-    if (row.miss.empty() || std::ranges::count(record.groups, row.miss, &FailureGroup::says) != 0)
+    if (row.miss.empty() || algo::count(record.groups, row.miss, &FailureGroup::says) != 0)
       continue;
     const sim::Signature signature{
         .what = "measurement", .role = {}, .shape = row.name + " " + row.target.statistic};
@@ -136,7 +138,7 @@ CampaignRecord run_regression(const Job& job) {
     if (trial.verdict == Verdict::vacuous) regression::fail(trial, "vacuous", trial.says);
     if (trial.verdict == Verdict::pass && job.trials == 1)
       regression::confirm_fix(job, worker, trial);
-    std::erase_if(trial.judged, [](const auto& each) { return each.second == 0; });
+    algo::erase_if(trial.judged, [](const auto& each) { return each.second == 0; });
     trial.served.clear();
     trial.scope.requests.count(request, std::nullopt);
     tally.add(trial);

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
-#include <set>
 
 #include "model/printable.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/explore/fuzz/findings.hpp"
@@ -49,7 +48,7 @@ class Chooser {
     // The failures of a file that is gone stay in use, because it may have been moved.
     for (const Job& job : jobs_) {
       for (const std::string& folder : existing_folders(job)) {
-        if (!taken_.contains(folder) && origins_in(folder, job) == std::set{unknown})
+        if (!taken_.contains(folder) && origins_in(folder, job) == TreeSet{unknown})
           give(job, folder);
       }
     }
@@ -77,7 +76,7 @@ class Chooser {
   }
 
   [[nodiscard]] std::vector<std::string> existing_folders(const Job& job) const {
-    std::set<std::string> hashed;
+    TreeSet<std::string> hashed;
     std::error_code error;
     for (const fs::directory_entry& entry : fs::directory_iterator(top_, error)) {
       const std::string folder = top_ + "/" + entry.path().filename().string();
@@ -89,12 +88,12 @@ class Chooser {
   }
 
   // Of its claim, and of the failures that were saved there with any flags.
-  static std::set<sim::SavedOrigin> origins_in(const std::string& folder, const Job& job) {
+  static TreeSet<sim::SavedOrigin> origins_in(const std::string& folder, const Job& job) {
     std::vector<std::string> places = {folder};
     std::error_code error;
     for (const fs::directory_entry& entry : fs::directory_iterator(folder, error))
       places.push_back(entry.path().string());
-    std::set out = {sim::origin_of_saved(os::read_or_empty(folder + kClaimFile), job.file)};
+    TreeSet out = {sim::origin_of_saved(os::read_or_empty(folder + kClaimFile), job.file)};
     out.erase(sim::SavedOrigin::unknown);  // The claim of a file that is gone has lapsed.
     for (const std::string& place : places) {
       for (const sim::Findings::Saved& each : sim::Findings::saved_in(place))
@@ -112,8 +111,8 @@ class Chooser {
   const std::string& top_;
   const std::vector<Job>& jobs_;
   const Selection& selection_;
-  std::map<std::string, std::string> chosen_;  // by file
-  std::set<std::string> taken_;
+  TreeMap<std::string, std::string> chosen_;  // by file
+  TreeSet<std::string> taken_;
 };
 
 }  // namespace

@@ -1,9 +1,9 @@
 #include "sim/app/search/spread_flags.hpp"
 
 #include <filesystem>
-#include <map>
 
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/campaign/master.hpp"
 
 namespace rejoin::app {
@@ -11,8 +11,8 @@ namespace rejoin::app {
 namespace {
 
 // The API server checks the names and the quantities.
-std::map<std::string, std::string> read_resources(Args& args, const std::string& flag) {
-  std::map<std::string, std::string> out;
+TreeMap<std::string, std::string> read_resources(Args& args, const std::string& flag) {
+  TreeMap<std::string, std::string> out;
   args.forbid_empty({flag});
   for (const std::string& item : args.list(flag)) {
     const std::size_t at = item.find('=');

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
+#include "reports/run/measured_table.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/explore/fuzz/found.hpp"

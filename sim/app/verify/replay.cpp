@@ -10,9 +10,9 @@
 
 #include "model/hash.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/trace.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/memory.hpp"
-#include "sim/app/outputs/trace.hpp"
 #include "sim/os/descriptor.hpp"
 #include "sim/os/subprocess.hpp"
 #include "sim/run/verify/canonical.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
 #include "sim/system/long_run.hpp"
 
@@ -17,7 +18,7 @@ void ClientStalls::on_ended(const Schedule& schedule, MonotonicTime at, const Op
   if (has_failed || (!is_first && operation.invoked - last->second < schedule.client.avoid_silent))
     ++stalls_;
   last->second = operation.invoked;
-  const auto step = std::ranges::find(schedule.timeline, operation.label, &Step::label);
+  const auto step = algo::find(schedule.timeline, operation.label, &Step::label);
   if (!has_failed || step == schedule.timeline.end()) return;
   const auto* const workload = std::get_if<action::Workload>(&step->action);
   const auto started = started_.find(step->label);

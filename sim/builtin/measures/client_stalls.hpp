@@ -2,12 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "model/history.hpp"
 #include "model/records/cost_details.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -19,8 +19,8 @@ class ClientStalls {
   void add_to(CostDetails& details) const;
 
  private:
-  std::map<std::string, MonotonicTime> started_;  // by the label of the workload
-  std::map<ClientId, MonotonicTime> last_timeout_;
+  TreeMap<std::string, MonotonicTime> started_;  // by the label of the workload
+  TreeMap<ClientId, MonotonicTime> last_timeout_;
   std::uint64_t stalls_ = 0;
   std::uint64_t held_up_ = 0;
 };

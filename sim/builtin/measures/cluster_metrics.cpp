@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/math.hpp"
 #include "sim/system/cluster.hpp"
 
@@ -94,7 +95,7 @@ void ClusterMetrics::on_change(MonotonicTime at, NodeId observer,
 
 void ClusterMetrics::on_map(const std::shared_ptr<const PartitionMap>& map) {
   if (map == nullptr || (map_ != nullptr && map->epoch <= map_->epoch)) return;
-  const auto copying = std::ranges::count(map->moves, false, &Move::is_switched);
+  const auto copying = algo::count(map->moves, false, &Move::is_switched);
   transfers_max_ = std::max<std::int64_t>(transfers_max_, copying);
   const std::shared_ptr<const PartitionMap> old = std::exchange(map_, map);
   if (old == nullptr || old->partition_count() != map->partition_count()) return;

@@ -2,13 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/health_views.hpp"
 #include "sim/system/observer.hpp"
 
@@ -39,11 +38,11 @@ class ClusterMetrics final : public RunObserver {
 
   const RunView& run_;
   HealthViews views_;
-  std::map<NodeId, std::vector<Outage>> outages_;
+  TreeMap<NodeId, std::vector<Outage>> outages_;
   // A false verdict counts once, however many members adopt it.
   using Verdict = std::pair<NodeId, fact::Health>;
-  std::set<Verdict> mistakes_;  // that no member has taken back yet
-  std::map<Verdict, std::pair<Incarnation, std::uint64_t>> newest_mistaken_;  // with its version
+  TreeSet<Verdict> mistakes_;  // that no member has taken back yet
+  TreeMap<Verdict, std::pair<Incarnation, std::uint64_t>> newest_mistaken_;  // with its version
   std::int64_t false_positives_ = 0;
   std::int64_t false_suspicions_ = 0;
   std::shared_ptr<const PartitionMap> map_;
@@ -51,7 +50,7 @@ class ClusterMetrics final : public RunObserver {
   std::int64_t transfers_max_ = 0;
   Term led_{};  // the last term with a leader
   std::int64_t split_votes_ = 0;
-  std::map<PartitionId, std::pair<std::uint64_t, NodeId>> primaries_;  // with their epochs
+  TreeMap<PartitionId, std::pair<std::uint64_t, NodeId>> primaries_;  // with their epochs
   std::int64_t failovers_ = 0;
 };
 

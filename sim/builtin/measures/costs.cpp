@@ -4,6 +4,7 @@
 #include <numeric>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/system/measures/figures.hpp"
@@ -20,8 +21,8 @@ std::uint64_t repair_bytes_of(const Kernel& kernel) {
 
 bool Costs::are_needed_by(const Schedule& schedule) {
   return !schedule.preload.empty() || schedule.limits.measure_repair ||
-         std::ranges::any_of(schedule.expect.metrics, [](const auto& bound) {
-           const auto spec = std::ranges::find(metric_specs(), bound.first, &MetricSpec::name);
+         algo::any_of(schedule.expect.metrics, [](const auto& bound) {
+           const auto spec = algo::find(metric_specs(), bound.first, &MetricSpec::name);
            return spec != metric_specs().end() &&
                   (spec->of == MetricOf::cost || spec->of == MetricOf::recovery);
          });
@@ -123,8 +124,8 @@ bool Costs::absorb_repair(NodeId node, const Fact& fact) {
     snapshots_ += snapshot->group == kClusterGroup ? 0U : 1U;
   } else {
     if (is_any<fact::ProcessStarted>(fact)) {
-      std::erase_if(catching_up_, [node](const auto& each) { return each.first == node; });
-      std::erase_if(passes_, [node](const auto& each) { return each.second == node; });
+      algo::erase_if(catching_up_, [node](const auto& each) { return each.first == node; });
+      algo::erase_if(passes_, [node](const auto& each) { return each.second == node; });
       ledger_.on_started(node);
     }
     return is_any<fact::HintEnded>(fact);
@@ -206,9 +207,9 @@ void Costs::look_at_all(MonotonicTime at) {
   view_ = run_.world.view();
   if (is_repairing()) caught_up_ = at;
   const PartitionMap& map = run_.world.map();
-  is_replacing_ = std::ranges::any_of(map.moves, [&](const Move& move) {
+  is_replacing_ = algo::any_of(map.moves, [&](const Move& move) {
     const auto is_member = [this](NodeId owner) { return run_.world.node(owner).member; };
-    const auto copies = std::ranges::count_if(map.owners_of(move.partition), is_member);
+    const auto copies = algo::count_if(map.owners_of(move.partition), is_member);
     return std::cmp_less(copies, run_.world.copies_wanted());
   });
   behind_.clear();
@@ -235,7 +236,7 @@ void Costs::count_unrepaired(CostDetails& details) const {
     const auto is_current = [&](NodeId owner) {
       return world.copy_of(owner, *history) == Copy::current;
     };
-    if (std::ranges::all_of(world.map().owners_of(history->partition), is_current)) continue;
+    if (algo::all_of(world.map().owners_of(history->partition), is_current)) continue;
     details.unrepaired_keys += run_.schedule.node.sync.scale;
     if (history->writes[history->newest.back()].kind == OperationKind::remove)
       details.undeleted_keys += run_.schedule.node.sync.scale;

@@ -8,10 +8,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/node/storage_use.hpp"
 #include "sim/builtin/measures/client_stalls.hpp"
 #include "sim/builtin/measures/day_traffic.hpp"
@@ -90,19 +90,19 @@ class Costs final : public RunObserver {
   DayTraffic day_;
   RepairCauses causes_;
   RepairLedger ledger_{run_};
-  Ledger steady_;                                    // until the first fault
-  std::uint64_t idle_polls_ = 0;                     // the bytes before the first workload
-  std::set<std::pair<PartitionId, NodeId>> passes_;  // under way
+  Ledger steady_;                                   // until the first fault
+  std::uint64_t idle_polls_ = 0;                    // the bytes before the first workload
+  TreeSet<std::pair<PartitionId, NodeId>> passes_;  // under way
   bool lacks_passes_ = false;
   bool is_replacing_ = false;  // a staged move is under way for a partition with a removed owner
-  std::set<std::pair<NodeId, PartitionId>> catching_up_;
+  TreeSet<std::pair<NodeId, PartitionId>> catching_up_;
   std::uint64_t snapshots_ = 0;  // that the Raft groups of partitions installed
   std::uint64_t daily_polls_ = 0;
   bool is_steady_ = true;
   bool has_only_crashes_ = true;
   bool has_traffic_ = false;  // an operation has returned since the last outage
-  std::set<std::pair<std::size_t, NodeId>> behind_;  // copies, by KeyHistory::number
-  std::uint64_t view_ = 0;                           // World::view, when all were looked at
+  TreeSet<std::pair<std::size_t, NodeId>> behind_;  // copies, by KeyHistory::number
+  std::uint64_t view_ = 0;                          // World::view, when all were looked at
   MonotonicTime outage_ended_{};
   MonotonicTime caught_up_{};
   Period longest_repair_{};  // of the earlier outages

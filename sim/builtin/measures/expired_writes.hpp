@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/world/clock_ledger.hpp"
 #include "sim/system/observer.hpp"
 
@@ -27,7 +27,7 @@ class ExpiredWrites final : public RunObserver {
   };
 
   const ClockLedger& clocks_;
-  std::map<NodeId, Drops> drops_;
+  TreeMap<NodeId, Drops> drops_;
 };
 
 }  // namespace rejoin::sim

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -60,9 +61,8 @@ void IncidentRecorder::on_promotion(MonotonicTime at, NodeId node, PartitionId p
 void IncidentRecorder::on_end(const RunRecord& record) {
   std::vector<Transition>& rows = record_.incidents;
   // A step that waited for the event already shows it.
-  std::erase_if(rows, [&record](const Transition& row) {
-    return row.label != "halt" &&
-           std::ranges::count(record.transitions, row.at, &Transition::at) != 0;
+  algo::erase_if(rows, [&record](const Transition& row) {
+    return row.label != "halt" && algo::count(record.transitions, row.at, &Transition::at) != 0;
   });
   if (record.transitions.empty()) return;
   const auto shown = [](const NodeSnapshot& n) {

@@ -1,10 +1,9 @@
 // Adds the rows of the timeline that no step causes directly: RunRecord::incidents.
 #pragma once
 
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -29,13 +28,13 @@ class IncidentRecorder final : public RunObserver {
 
   const RunView& run_;
   RunRecord& record_;
-  std::map<PartitionId, NodeId> primaries_;
-  std::set<PartitionId> failed_over_;  // in the last row
-  std::set<std::pair<NodeId, Incarnation>> removed_;
+  TreeMap<PartitionId, NodeId> primaries_;
+  TreeSet<PartitionId> failed_over_;  // in the last row
+  TreeSet<std::pair<NodeId, Incarnation>> removed_;
   NodeId leaving_;  // its row waits for the new list of members
   std::size_t omitted_ = 0;
-  std::map<std::pair<NodeId, PartitionId>, std::size_t> copies_;  // since the follower caught up
-  std::set<NodeId> recopied_;                                     // followers that have a row
+  TreeMap<std::pair<NodeId, PartitionId>, std::size_t> copies_;  // since the follower caught up
+  TreeSet<NodeId> recopied_;                                     // followers that have a row
 };
 
 }  // namespace rejoin::sim

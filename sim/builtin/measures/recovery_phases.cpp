@@ -4,6 +4,8 @@
 #include <iterator>
 #include <variant>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 FactSet RecoveryPhases::interests() {
@@ -47,7 +49,7 @@ void RecoveryPhases::on_sent(MonotonicTime at, const Message& message) {
     last_hints_.erase({message.from, message.to});
     for (auto [each, end] = repairs_of(message.from); each != end; ++each) {
       Repair& repair = each->second;
-      repair.is_stalled |= std::ranges::count(repair.sources, message.to) != 0;
+      repair.is_stalled |= algo::count(repair.sources, message.to) != 0;
     }
   }
   if (!message.has_records) return;
@@ -64,8 +66,8 @@ void RecoveryPhases::on_record(MonotonicTime at, NodeId node, PartitionId partit
   const MonotonicTime sent = last ? last.mapped() : at;
   auto found = repairs_.find({node, partition});
   if (found == repairs_.end()) {
-    found = std::ranges::find_if(repairs_, [&](const Repairs::value_type& each) {
-      return each.first.second == partition && std::ranges::count(each.second.sources, node) != 0;
+    found = algo::find_if(repairs_, [&](const Repairs::value_type& each) {
+      return each.first.second == partition && algo::count(each.second.sources, node) != 0;
     });
   }
   if (found == repairs_.end()) return add({sent, at, Work::push});
@@ -113,8 +115,8 @@ void RecoveryPhases::on_fact(MonotonicTime at, NodeId node, const Fact& fact) {
     repairs_.erase(first, end);
     last_sent_.erase(node);
     for (auto& [name, repair] : repairs_)
-      repair.is_stalled |= std::ranges::count(repair.sources, node) != 0;
-    std::erase_if(last_hints_, [node](const auto& each) {
+      repair.is_stalled |= algo::count(repair.sources, node) != 0;
+    algo::erase_if(last_hints_, [node](const auto& each) {
       return each.first.first == node || each.first.second == node;
     });
   } else if (is_any<fact::FaultEnded>(fact)) {
@@ -145,13 +147,12 @@ TimeSplit RecoveryPhases::split(MonotonicTime from, Duration length) const {
     if (each.until > from && each.from <= until)
       spans.push_back({std::max(each.from, from), std::min(each.until, until), each.work});
   }
-  std::ranges::stable_sort(spans, {}, &Span::from);
+  algo::stable_sort(spans, {}, &Span::from);
   const MonotonicTime reaction =
       first_reaction(from, until, spans.empty() ? std::nullopt : std::optional(spans.front()));
-  TimeSplit out{
-      .detection = reaction - from,
-      .has_stalls = std::ranges::any_of(stalls_, is_within),
-      .has_member_change = std::ranges::any_of(member_changes_, is_within, &MemberChange::at)};
+  TimeSplit out{.detection = reaction - from,
+                .has_stalls = algo::any_of(stalls_, is_within),
+                .has_member_change = algo::any_of(member_changes_, is_within, &MemberChange::at)};
   MonotonicTime covered = from;
   for (const Span& each : spans) {
     out.has_passes |= each.work == Work::pass;

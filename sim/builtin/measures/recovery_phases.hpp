@@ -13,13 +13,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "model/comparison_reasons.hpp"
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -60,7 +60,7 @@ class RecoveryPhases {
     MonotonicTime at;
     bool is_removal;
   };
-  using Repairs = std::map<std::pair<NodeId, PartitionId>, Repair>;
+  using Repairs = TreeMap<std::pair<NodeId, PartitionId>, Repair>;
 
   void add(const Span& span);
   void advance(Repair& repair, MonotonicTime at);
@@ -72,10 +72,10 @@ class RecoveryPhases {
                                              const std::optional<Span>& first_work) const;
 
   Duration timeout_;
-  Repairs repairs_;                            // under way
-  std::map<NodeId, MonotonicTime> last_sent_;  // records that this node has not yet stored
+  Repairs repairs_;                           // under way
+  TreeMap<NodeId, MonotonicTime> last_sent_;  // records that this node has not yet stored
   // By holder and owner. An entry is erased when the next hint may have another reason to be late.
-  std::map<std::pair<NodeId, NodeId>, MonotonicTime> last_hints_;
+  TreeMap<std::pair<NodeId, NodeId>, MonotonicTime> last_hints_;
   std::vector<Span> spans_;
   std::vector<MonotonicTime> stalls_;  // when each ended
   std::vector<MonotonicTime> catch_ups_;

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -14,7 +14,7 @@ struct RepairCauses {
 
   std::int64_t dropped_hints = 0;
   bool has_collected_tombstones = false;
-  std::map<std::string, std::string> halted;  // as in CostDetails
+  TreeMap<std::string, std::string> halted;  // as in CostDetails
 };
 
 }  // namespace rejoin::sim

@@ -4,11 +4,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <utility>
 #include <vector>
 
 #include "model/records/ledger.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -36,8 +36,8 @@ class RepairLedger {
 
   const RunView& run_;
   Ledger sums_;
-  std::map<NodeId, std::map<RequestId, Address>> senders_;  // of the writes that each node needed
-  std::map<std::pair<NodeId, PartitionId>, Ledger> snapshots_;  // keys_of, when each began
+  TreeMap<NodeId, TreeMap<RequestId, Address>> senders_;  // of the writes that each node needed
+  TreeMap<std::pair<NodeId, PartitionId>, Ledger> snapshots_;  // keys_of, when each began
 };
 
 }  // namespace rejoin::sim

@@ -4,6 +4,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/distribution.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
@@ -51,7 +52,7 @@ Outline outline_of(const Schedule& schedule) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     const FaultTraits fault = inject == nullptr ? FaultTraits{} : traits_of(*inject);
     if (fault.starts || fault.heals || std::holds_alternative<action::End>(step.action)) {
-      const auto open = std::ranges::find(out.outages, Duration::max(), &Span::to);
+      const auto open = algo::find(out.outages, Duration::max(), &Span::to);
       if (open != out.outages.end()) open->to = now;
     } else if (inject != nullptr && fault.is_outage && !fault.adds_member &&
                !fault.removes_member) {
@@ -101,7 +102,7 @@ std::string coarse_capacity(const Schedule& schedule, std::uint32_t scale, std::
               : static_cast<std::uint64_t>(each.params.get<std::int64_t>(spec.name));
       // The sample keeps the load of each node, but not that of each partition.
       if (spec.type == ParamType::size && records != 0 && records < missed / 2 &&
-          std::ranges::any_of(schedule.timeline, is_skewed))
+          algo::any_of(schedule.timeline, is_skewed))
         return "the popular keys may overflow the " + std::string(spec.name) +
                " of other partitions";
       if (records != 0 && records / scale < kRecordsMin)
@@ -120,7 +121,7 @@ std::string coarse_capacity(const Schedule& schedule, std::uint32_t scale, std::
 bool is_too_skewed(const Schedule& schedule, std::uint32_t scale, std::uint64_t missed) {
   using Kind = action::Workload::Popularity::Kind;
   if (missed == 0 || replication_of(schedule.node).has_leader) return false;
-  return std::ranges::any_of(schedule.timeline, [&](const Step& step) {
+  return algo::any_of(schedule.timeline, [&](const Step& step) {
     if (!is_skewed(step)) return false;
     const auto& popularity = std::get<action::Workload>(step.action).popularity;
     const std::uint64_t merged = (std::ranges::max(owner_groups(schedule)) + 1ULL) * scale;
@@ -150,7 +151,7 @@ bool blocks_links(const Schedule& schedule, std::uint32_t scale) {
   const std::uint64_t bytes = record_bytes(schedule.preload) * scale;
   const auto trips = static_cast<std::int64_t>((scale - 1) / records_per_chunk(schedule));
   return 2 * (longest + mean_of(network.latency)) * trips > 100ms ||
-         std::ranges::any_of(rates, [bytes](std::uint64_t rate) {
+         algo::any_of(rates, [bytes](std::uint64_t rate) {
            return rate != 0 && bytes > prorated(rate, 1s, 20ms);
          });
 }
@@ -169,7 +170,7 @@ std::optional<Complaint> scaling_problem(const Schedule& schedule, std::uint32_t
     const auto is_own = [](MessageKind kind) {
       return kind >= MessageKind(Channel::sync, kFirstOwnMessage);
     };
-    if (spec == nullptr || std::ranges::none_of(spec->messages, is_own)) continue;
+    if (spec == nullptr || algo::none_of(spec->messages, is_own)) continue;
     return Complaint{
         .where = {},
         .what =

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/records/metrics.hpp"
 #include "protocols/replication/replication.hpp"
@@ -99,7 +100,7 @@ Duration typical_latency(const action::Workload& workload, const RunRecord& reco
 
 void add_effects_of_rate(const Schedule& full, const RunAnother& run, RunRecord& record) {
   const auto step_of = [&full](const Transition& ran) {
-    const auto step = std::ranges::find(full.timeline, ran.label, &Step::label);
+    const auto step = algo::find(full.timeline, ran.label, &Step::label);
     return step == full.timeline.end() ? nullptr : &step->action;
   };
   MonotonicTime first_fault = record.virtual_end;
@@ -122,7 +123,7 @@ void add_effects_of_rate(const Schedule& full, const RunAnother& run, RunRecord&
     steady_bytes += prorated(rate.extra_poll_bytes_per_hour, 1h,
                              std::clamp<Duration>(first_fault - ran.at, 0s, length));
     if (rate.reached_percent >= 90) continue;
-    report_missed_rate(full, *std::ranges::find(full.timeline, ran.label, &Step::label),
+    report_missed_rate(full, *algo::find(full.timeline, ran.label, &Step::label),
                        {.reached_percent = static_cast<std::uint64_t>(rate.reached_percent),
                         .unloaded_latency = typical_latency(*workload, record),
                         .obstacle = "the system could not keep up at full size"},
@@ -156,7 +157,7 @@ void scale_up(const Schedule& full, const RunAnother& run, RunRecord& record) {
   const bool is_blocked = record.cost_details.has_blocked_clients;
   const bool has_timeouts = record.metrics["abandoned_operations"].value_or(0) != 0;
   for (auto& [name, value] : record.metrics) {
-    const auto spec = std::ranges::find(metric_specs(), name, &MetricSpec::name);
+    const auto spec = algo::find(metric_specs(), name, &MetricSpec::name);
     if (spec == metric_specs().end() || spec->scaling == Scaling::unknown) {
       value.reset();
     } else if (value && spec->scaling == Scaling::proportional) {

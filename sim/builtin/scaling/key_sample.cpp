@@ -1,11 +1,12 @@
 #include "sim/builtin/scaling/key_sample.hpp"
 
 #include <algorithm>
-#include <map>
 #include <numeric>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/builtin/layout.hpp"
 
@@ -13,10 +14,10 @@ namespace rejoin::sim {
 
 std::vector<std::uint32_t> owner_groups(const Schedule& schedule) {
   std::vector<std::vector<NodeId>> owners = first_map(schedule).owners;
-  std::map<std::vector<NodeId>, std::uint32_t> numbers;
+  TreeMap<std::vector<NodeId>, std::uint32_t> numbers;
   const bool has_leader = replication_of(schedule.node).has_leader;
   for (std::vector<NodeId>& each : owners) {
-    if (!has_leader) std::ranges::stable_sort(each);
+    if (!has_leader) algo::stable_sort(each);
     numbers[each];
   }
   std::uint32_t next = 0;
@@ -32,7 +33,7 @@ SampleByOwners::SampleByOwners(const Schedule& scaled)
   auto keys = scaled.preload.by_partition(scaled.node.partitioning.partitions);
   std::vector<std::uint32_t> order(keys.size());
   std::iota(order.begin(), order.end(), 0U);
-  std::ranges::stable_sort(order, {}, [this](std::uint32_t p) { return group_of_[p]; });
+  algo::stable_sort(order, {}, [this](std::uint32_t p) { return group_of_[p]; });
   for (const std::uint32_t p : order) {
     std::vector<std::uint32_t>& group = by_group_[group_of_[p]];
     group.insert(group.end(), keys[p].begin(), keys[p].end());
@@ -40,7 +41,7 @@ SampleByOwners::SampleByOwners(const Schedule& scaled)
   }
   for (std::vector<std::uint32_t>& group : by_group_) {
     if (group.empty()) group.push_back(0);
-    std::ranges::stable_sort(group);
+    algo::stable_sort(group);
   }
 }
 

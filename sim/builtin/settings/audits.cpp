@@ -1,7 +1,6 @@
 #include "sim/builtin/settings/audits.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
@@ -112,7 +111,7 @@ class AuditList {
 
   // Under the conditions of another guarantee.
   void add_like(const char* guarantee, const char* invariant) {
-    const auto model = std::ranges::find(out_, guarantee, &Promise::invariant);
+    const auto model = algo::find(out_, guarantee, &Promise::invariant);
     if (!needs(model != out_.end(), {invariant}, "choose another `replicate`")) return;
     Promise& promise = out_.emplace_back(Promise(*model));
     promise.invariant = invariant;
@@ -146,10 +145,9 @@ class AuditList {
                                                              : "no-stale-read";
     const Names of_data = {"no-resurrection", "repairs-complete", "rebalance-keeps-copies",
                            of_reads};
-    const bool wipes =
-        std::ranges::any_of(node_.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
-          return each.params.has("mode") && each.params.get<std::string>("mode") == "wipe";
-        });
+    const bool wipes = algo::any_of(node_.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
+      return each.params.has("mode") && each.params.get<std::string>("mode") == "wipe";
+    });
     if (!needs(store.versions != VersionScheme::none, of_data, "set `versions`") ||
         !needs(terms_.client.timestamps != Timestamps::each_try, of_data,
                "change `client.timestamps`") ||
@@ -226,7 +224,7 @@ class AuditList {
 }  // namespace
 
 bool is_audited(const Schedule& schedule) {
-  return schedule.limits.audit || std::ranges::any_of(schedule.check, [](const std::string& name) {
+  return schedule.limits.audit || algo::any_of(schedule.check, [](const std::string& name) {
            return Invariants::find(name)->traits.needs_audit;
          });
 }

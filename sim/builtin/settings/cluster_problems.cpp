@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "sim/builtin/layout.hpp"
@@ -33,9 +34,9 @@ std::string layout_problem(const Schedule& schedule, const Layout& layout, std::
 }
 
 // Raft 5.3: two logs that have the same term at an index are equal up to that index.
-std::string log_mismatch(const std::map<NodeId, InitialLog>& logs) {
+std::string log_mismatch(const TreeMap<NodeId, InitialLog>& logs) {
   // By index and term of an entry: who has it, and the term of the entry before it there.
-  std::map<std::pair<std::size_t, Term>, std::pair<NodeId, Term>> seen;
+  TreeMap<std::pair<std::size_t, Term>, std::pair<NodeId, Term>> seen;
   for (const auto& [node, log] : logs) {
     for (std::size_t i = 1; i < log.entries.size(); ++i) {
       const auto& [other, before] =

@@ -1,11 +1,11 @@
 #include "sim/builtin/settings/doubts.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/mechanism.hpp"
@@ -22,7 +22,7 @@ namespace {
 template <class Predicate>
 bool any_mechanism(const Schedule& schedule, Predicate predicate) {
   const auto& chosen = schedule.node.sync.mechanisms;
-  return std::any_of(chosen.begin(), chosen.end(), [&](const SyncOptions::Mechanism& each) {
+  return algo::any_of(chosen, [&](const SyncOptions::Mechanism& each) {
     const MechanismSpec* const spec = Mechanisms::find(each.name);
     return spec != nullptr && predicate(*spec, each.params);
   });
@@ -76,7 +76,7 @@ void add_blind(const Schedule& schedule, std::vector<std::string>& out) {
   const bool copies = has_mechanism(schedule.node.sync, &MechanismSpec::overwrites);
   for (const SyncOptions::Mechanism& each : chosen) {
     const MechanismSpec* const spec = Mechanisms::find(each.name);
-    if (spec == nullptr || std::ranges::count(spec->conditions, "versions", &Condition::name) == 0)
+    if (spec == nullptr || algo::count(spec->conditions, "versions", &Condition::name) == 0)
       continue;
     if (schedule.node.store.versions == VersionScheme::none) {
       out.push_back("`" + each.name +
@@ -98,7 +98,7 @@ void add_levels(const Schedule& schedule, std::vector<std::string>& out) {
   };
   const ClientOptions& client = schedule.client;
   if (client.write != Consistency::one || client.read != Consistency::one ||
-      std::ranges::any_of(schedule.timeline, has_level)) {
+      algo::any_of(schedule.timeline, has_level)) {
     out.push_back("consistency levels have no effect with `replicate: " +
                   schedule.node.replication.name + "`");
   }
@@ -108,7 +108,7 @@ void add_levels(const Schedule& schedule, std::vector<std::string>& out) {
 std::string crowding_in(const PartitionMap& map, const FailureDomains& domains,
                         const Schedule& schedule) {
   const Layout layout = layout_of(schedule);
-  std::set<std::string> usable;  // a domain without capacity can hold no copy
+  TreeSet<std::string> usable;  // a domain without capacity can hold no copy
   for (NodeId node(1); node.value <= schedule.cluster.nodes; node = node.next()) {
     const auto domain = domains.of_node.find(node.value);
     if (layout.of(node).capacity != 0)
@@ -119,7 +119,7 @@ std::string crowding_in(const PartitionMap& map, const FailureDomains& domains,
   std::size_t most = 0;
   for (std::uint32_t p = 0; p < map.partition_count(); ++p) {
     const std::vector<NodeId>& owners = map.owners[p];
-    std::map<std::string, std::size_t> copies;
+    TreeMap<std::string, std::size_t> copies;
     std::size_t spanned = 0;
     for (const NodeId owner : owners) {
       const auto domain = domains.of_node.find(owner.value);
@@ -196,7 +196,7 @@ std::vector<std::string> doubts_about(const Schedule& schedule) {
   const PlacementSpec* const placement = Placements::find(schedule.node.partitioning.placement);
   const auto is_weight = [](const auto& each) { return each.second > 1; };
   if (placement != nullptr && !placement->uses_capacities &&
-      std::ranges::any_of(schedule.cluster.capacities, is_weight)) {
+      algo::any_of(schedule.cluster.capacities, is_weight)) {
     out.push_back("placement `" + std::string(placement->name) +
                   "` ignores capacities above 0, so only the load metrics use them");
   }
@@ -210,7 +210,7 @@ std::vector<std::string> doubts_about(const Schedule& schedule) {
   };
   if (schedule.node.sync.mechanisms.empty() && !is_staged(partitioning_of(schedule.node)) &&
       schedule.cluster.nodes > schedule.node.partitioning.replication &&
-      std::ranges::any_of(schedule.timeline, is_leave)) {
+      algo::any_of(schedule.timeline, is_leave)) {
     out.emplace_back(
         "nothing copies the data of a node that leaves: name a mechanism in `sync`, or set "
         "`cluster.rebalance: staged`");

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
 #include "protocols/versions/conflict.hpp"
@@ -16,7 +17,7 @@ namespace rejoin::sim {
 namespace {
 
 bool clocks_agree(const Schedule& schedule) {
-  return std::none_of(schedule.timeline.begin(), schedule.timeline.end(), [](const Step& step) {
+  return algo::none_of(schedule.timeline, [](const Step& step) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     const FaultSpec* const fault = inject == nullptr ? nullptr : Faults::find(inject->fault);
     return fault != nullptr && fault->kind == FaultClass::clock;
@@ -46,7 +47,7 @@ Levels levels_of(const Step& step, const ClientOptions& client) {
 
 bool reads_directly(const Schedule& schedule) {
   if (schedule.limits.spot_reads) return true;
-  return std::any_of(schedule.timeline.begin(), schedule.timeline.end(), [](const Step& step) {
+  return algo::any_of(schedule.timeline, [](const Step& step) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     return operate != nullptr && operate->kind == OperationKind::read && operate->direct;
   });
@@ -78,7 +79,7 @@ class NodeTally {
 
  private:
   std::uint32_t nodes_;
-  std::set<NodeId> named_;
+  TreeSet<NodeId> named_;
   std::uint64_t unnamed_ = 0;
 };
 
@@ -99,7 +100,7 @@ Damage possible_damage(const Schedule& schedule) {
     out.disks_lie = out.disks_lie || (fault->destroys && fault->kind == FaultClass::disk);
     // A node whose disk fails halts.
     const bool stops = fault->traits.fails_io || fault->traits.stops_later ||
-                       std::ranges::any_of(fault->claims, [](const Claim& claim) {
+                       algo::any_of(fault->claims, [](const Claim& claim) {
                          return claim.hold == Hold::kills || claim.hold == Hold::cycles ||
                                 claim.hold == Hold::renews;
                        });

@@ -1,8 +1,8 @@
 #include "sim/builtin/settings/reachable.hpp"
 
-#include <algorithm>
 #include <string_view>
 
+#include "model/algo.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/builtin/settings/doubts.hpp"
 #include "sim/builtin/store_run.hpp"
@@ -39,7 +39,7 @@ bool can_reach(const Schedule& schedule, const ProbeSpec& mark) {
   if (node.replication.name != "quorum") return false;
   if (needs == "repairs") return has_repair(schedule);
   if (needs == "collection") return true;
-  return std::ranges::count(node.sync.mechanisms, needs, &SyncOptions::Mechanism::name) != 0;
+  return algo::count(node.sync.mechanisms, needs, &SyncOptions::Mechanism::name) != 0;
 }
 
 }  // namespace rejoin::sim

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -30,8 +31,8 @@ RunEstimate estimate_run(const Schedule& schedule) {
   const auto keeps_operations = [](std::string_view name) {
     return Invariants::find(name)->traits.keeps_history;
   };
-  const bool keeps_history = std::ranges::any_of(replication.promises, keeps_operations) ||
-                             std::ranges::any_of(schedule.check, keeps_operations);
+  const bool keeps_history = algo::any_of(replication.promises, keeps_operations) ||
+                             algo::any_of(schedule.check, keeps_operations);
   const std::uint64_t copies = schedule.preload.keys.count / scale *
                                std::min(node.partitioning.replication, schedule.cluster.nodes);
   RunEstimate out{.data_bytes = copies * (kCopyBytes + (has_index ? kIndexBytes : 0)),

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/printable.hpp"
 #include "model/wire.hpp"
@@ -31,7 +32,7 @@ auto foreign_chunk(std::string_view what, std::string_view found, std::string_vi
 
 bool tally_fits(const SeedTally& tally, const SeedRange& seeds) {
   return tally.ran == seeds.count() && tally.failing.size() <= tally.ran &&
-         std::ranges::all_of(tally.failures, [](const SeedTally::Failure& each) {
+         algo::all_of(tally.failures, [](const SeedTally::Failure& each) {
            return each.first.broke.size() == each.first.signatures.size();
          });
 }

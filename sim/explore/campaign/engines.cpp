@@ -14,6 +14,7 @@
 #include <range/v3/view/split.hpp>
 #include <sstream>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/printable.hpp"
@@ -46,7 +47,7 @@ Words split(const std::string& text, char separator) {
 }
 
 bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases) {
-  return std::ranges::any_of(phrases, [text](std::string_view phrase) {
+  return algo::any_of(phrases, [text](std::string_view phrase) {
     return text.find(phrase) != std::string_view::npos;
   });
 }

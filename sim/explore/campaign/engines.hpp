@@ -7,13 +7,14 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <utility>
 #include <vector>
+
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -26,8 +27,8 @@ struct EngineOptions {
   std::string claim{};                   // their persistent volume
   std::string mount{};                   // where that is, here and in pods; absolute
   std::string program{};                 // where on the volume to copy this program for pods
-  std::map<std::string, std::string> requests{};  // of a pod, by resource: `memory` is `2Gi`
-  std::map<std::string, std::string> limits{};
+  TreeMap<std::string, std::string> requests{};  // of a pod, by resource: `memory` is `2Gi`
+  TreeMap<std::string, std::string> limits{};
   bool restricted = true;  // pods meet the Pod Security level of that name
 };
 

@@ -2,12 +2,11 @@
 
 #include <fcntl.h>
 
-#include <algorithm>
 #include <filesystem>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/campaign/ledger_format.hpp"
 #include "sim/explore/fuzz/findings.hpp"
@@ -168,8 +167,8 @@ void CampaignLedger::add_turn(const std::string& slug, std::uint64_t campaign, b
 
 void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project) {
   using enum FailureTurn::Kind;
-  std::map<std::string, bool> fails;  // by signature; absent: this campaign cannot tell
-  std::set<std::string> file_passes;
+  TreeMap<std::string, bool> fails;  // by signature; absent: this campaign cannot tell
+  TreeSet<std::string> file_passes;
   for (const FailureGroup& group : all_groups(record)) {
     fails[group.slug] = true;
     // Chunks do not know whether the slug needs a suffix for its settings.
@@ -215,7 +214,7 @@ ProjectHistory CampaignLedger::read() {
     return out;
   }
   open_lock(false);
-  std::map<std::string, std::string> files;
+  TreeMap<std::string, std::string> files;
   for (const Findings::Saved& saved : Findings::saved_in(folder_)) {
     files.try_emplace(saved.slug, saved.file);
   }
@@ -254,7 +253,7 @@ ProjectHistory CampaignLedger::read() {
     out.failures.back().seeds[row[1].number] = row[3].number;
   }
   database_.run("ROLLBACK");
-  std::ranges::stable_sort(out.failures, {}, [](const PastFailure& each) {
+  algo::stable_sort(out.failures, {}, [](const PastFailure& each) {
     return std::pair(each.history.is(FailureTurn::Kind::fixed), !each.history.has_returned());
   });
   return out;

@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
-#include <set>
 #include <utility>
 
 #include "model/campaign_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/fuzz/migration.hpp"
 
@@ -34,14 +33,14 @@ void upgrade_signatures(Database& database, const std::string& folder) {
   using enum FailureTurn::Kind;
   const auto failures = database.run("SELECT * FROM failures ORDER BY campaign, signature");
   const auto turns = database.run("SELECT signature, campaign, kind FROM turns ORDER BY id");
-  std::map<std::string, std::string> slugs;  // the new one, by the old one
+  TreeMap<std::string, std::string> slugs;  // the new one, by the old one
   for (const Findings::Saved& saved : Findings::saved_in(folder)) {
     slugs[std::filesystem::path(saved.file).parent_path().filename().string()] = saved.slug;
   }
   database.run("DELETE FROM failures");
   database.run("DELETE FROM turns");
   // One seed may have shown several of them, so the largest count is all that is certain.
-  std::map<std::pair<std::string, std::uint64_t>, std::pair<std::string, std::uint64_t>> merged;
+  TreeMap<std::pair<std::string, std::uint64_t>, std::pair<std::string, std::uint64_t>> merged;
   for (const Database::Row& row : failures) {
     const auto signature = migrated_signature(row[0].text, row[2].text);
     const auto slug = slugs.try_emplace(row[0].text, signature ? to_slug(*signature) : row[0].text);
@@ -53,9 +52,9 @@ void upgrade_signatures(Database& database, const std::string& folder) {
     database.run("INSERT INTO failures VALUES (?, ?, ?, ?)",
                  {key.first, key.second, sighting.first, sighting.second});
   }
-  std::map<std::string, std::set<std::string>> open;  // old signatures, by the new one
-  std::set<std::string> touched;                      // by the turns of one campaign
-  std::map<std::string, bool> failed;                 // after the last turn of each new signature
+  TreeMap<std::string, TreeSet<std::string>> open;  // old signatures, by the new one
+  TreeSet<std::string> touched;                     // by the turns of one campaign
+  TreeMap<std::string, bool> failed;                // after the last turn of each new signature
   for (std::size_t i = 0; i < turns.size(); ++i) {
     const std::string& old = turns[i][0].text;
     const std::uint64_t campaign = turns[i][1].number;

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <map>
-#include <set>
 #include <thread>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/printable.hpp"
+#include "model/tree_map.hpp"
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/explore/tool.hpp"
@@ -100,7 +100,8 @@ class ChunkMaster {
     std::filesystem::create_directories(plan_.folder, error);
     if (error) fail("cannot create directory `" + plan_.folder + "`: " + error.message());
     for (ChunkBatch& batch : batches_) {
-      std::erase_if(batch.chunks, [this](std::uint64_t number) { return number >= slots_.size(); });
+      algo::erase_if(batch.chunks,
+                     [this](std::uint64_t number) { return number >= slots_.size(); });
       for (const std::uint64_t number : batch.chunks) slots_[number].submitted = true;
     }
     for (const std::uint64_t number : ledger_.merged()) mark_merged(number);
@@ -295,7 +296,7 @@ class ChunkMaster {
   }
 
   void give_up() {
-    const auto slot = std::ranges::find_if(slots_, [this](const Slot& each) {
+    const auto slot = algo::find_if(slots_, [this](const Slot& each) {
       return !each.merged && each.attempts >= plan_.attempts;
     });
     const auto number = static_cast<std::uint64_t>(slot - slots_.begin());
@@ -399,8 +400,8 @@ class ChunkMaster {
   Time started_ = now();
   std::optional<Time> silent_since_;
   std::optional<Retry> retry_;
-  std::map<std::uint64_t, std::string> causes_;  // why the engine ended a chunk's last attempt
-  std::set<std::string> shown_;                  // kinds of notices
+  TreeMap<std::uint64_t, std::string> causes_;  // why the engine ended a chunk's last attempt
+  TreeSet<std::string> shown_;                  // kinds of notices
   std::optional<MasterFailure> failure_;
 };
 

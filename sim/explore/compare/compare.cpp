@@ -4,17 +4,17 @@
 #include <chrono>
 #include <range/v3/view/cartesian_product.hpp>
 #include <range/v3/view/indices.hpp>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
 #include "model/wire.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
 #include "sim/builtin/settings/promises.hpp"
-#include "sim/explore/checked_run.hpp"
 #include "sim/explore/compare/caveats/caveats.hpp"
 #include "sim/explore/compare/caveats/hazards.hpp"
 #include "sim/explore/compare/pass_price.hpp"
@@ -22,6 +22,8 @@
 #include "sim/explore/compare/worst_phase.hpp"
 #include "sim/explore/explain/explain.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/rerun/checked_run.hpp"
+#include "sim/rerun/run_causes.hpp"
 #include "sim/run/verdict/accounting.hpp"
 #include "sim/run/verdict/effects.hpp"
 #include "sim/run/verdict/expectations.hpp"
@@ -44,7 +46,7 @@ ComparedRun without_end(std::string why) {
 }
 
 Duration late_period(const Schedule& schedule, const RunOptions& options) {
-  std::set<Duration> periods;
+  TreeSet<Duration> periods;
   for (const SyncOptions::Mechanism& each : schedule.node.sync.mechanisms)
     periods.insert(pass_period(each));
   periods.erase(0ns);
@@ -54,12 +56,12 @@ Duration late_period(const Schedule& schedule, const RunOptions& options) {
 
 ComparedRun explained_run(Schedule schedule, const std::string& invariant,
                           const RunOptions& options) {
-  if (std::ranges::count(schedule.check, invariant) == 0) schedule.check.push_back(invariant);
+  if (algo::count(schedule.check, invariant) == 0) schedule.check.push_back(invariant);
   RunOptions full = options;
   full.incidents = true;
   RunRecord record = traced_run(schedule, full);
-  std::erase_if(record.violations,
-                [&](const Violation& each) { return each.invariant != invariant; });
+  algo::erase_if(record.violations,
+                 [&](const Violation& each) { return each.invariant != invariant; });
   if (!record.violations.empty()) add_causes(schedule, options, record);
   ComparedRun out;
   out.why = record.cause_of(invariant);
@@ -147,7 +149,7 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
   RunRecord record = measured_run(schedule, options, out);
   if (prices_passes) price_passes(schedule, options, record);
   const bool has_failed_command =
-      std::ranges::count(record.diagnoses, unmet::kOperatorStep.code, &Diagnosis::code) != 0;
+      algo::count(record.diagnoses, unmet::kOperatorStep.code, &Diagnosis::code) != 0;
   out.end = record.verdict == Verdict::unbounded            ? RunEnd::unbounded
             : !record.unfired.empty() || has_failed_command ? RunEnd::cut_short
                                                             : RunEnd::whole;
@@ -159,7 +161,7 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
   out.requests = record.scope.requests;
   out.says = out.end == RunEnd::cut_short ? record.unmet().front().says : record.reason.says;
   out.digest = to_hex(record.digest);
-  std::set<std::string> promised(record.guarantees.begin(), record.guarantees.end());
+  TreeSet<std::string> promised(record.guarantees.begin(), record.guarantees.end());
   // An external system guarantees what its file asks for.
   const bool promises_all = schedule.limits.promises && !capabilities_of(schedule).has_levels;
   if (promises_all) {
@@ -170,19 +172,19 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bo
   for (const auto& [name, times] : record.judged) {
     if (times != 0 && promised.contains(name)) ++out.promises_checked;
   }
-  std::map<std::string, bool> broken;
+  TreeMap<std::string, bool> broken;
   for (const Violation& each : record.violations)
     broken[each.invariant] |= promises_all || each.is_guaranteed;
   for (const auto& [name, is_promised] : broken) {
-    const bool is_listed = std::ranges::count(schedule.check, name) != 0 &&
-                           std::ranges::count(schedule.expect.violates, name) == 0;
+    const bool is_listed =
+        algo::count(schedule.check, name) != 0 && algo::count(schedule.expect.violates, name) == 0;
     out.broken.push_back({name, is_promised, is_listed});
   }
   const auto disqualifies = [&tolerated](const BrokenInvariant& each) {
-    return each.promised || (each.is_listed && std::ranges::count(tolerated, each.invariant) == 0);
+    return each.promised || (each.is_listed && algo::count(tolerated, each.invariant) == 0);
   };
   if (out.end == RunEnd::whole && record.verdict == Verdict::fail &&
-      std::ranges::none_of(out.broken, disqualifies))
+      algo::none_of(out.broken, disqualifies))
     end_by_gaps(schedule, record, out);
   for (const Diagnosis& each : record.diagnoses) {
     if (each.fields.contains("workload") && each.fields.contains("percent"))
@@ -255,7 +257,7 @@ Compared compare(const std::vector<std::vector<Scenario>>& scenarios,
   std::vector<CompareTask> asked;
   for (std::uint32_t round = 1; !tasks.empty(); ++round) {
     asked.insert(asked.end(), tasks.begin(), tasks.end());
-    std::erase_if(tasks, is_finished);
+    algo::erase_if(tasks, is_finished);
     const auto goes_on = [&, began = std::chrono::steady_clock::now()](std::uint64_t done) {
       const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
       if (options.on_progress) {

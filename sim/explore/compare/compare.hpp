@@ -14,13 +14,13 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/comparison_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/campaign.hpp"
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/workers.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -34,11 +34,11 @@ struct CompareTask {
   std::string
       explains{};  // an invariant: the task repeats a run, only for the cause of its violation
   std::string variant{};  // a hazard or another change of the scenario (caveats/caveats.hpp)
-  std::map<std::string, std::string> changes{};  // settings of a rerun (reasons/bottlenecks.hpp)
+  TreeMap<std::string, std::string> changes{};  // settings of a rerun (reasons/bottlenecks.hpp)
   friend auto operator<=>(const CompareTask&, const CompareTask&) = default;
   REJOIN_FIELDS(seed, cell, strategy, is_full_size, explains, variant, changes)
 };
-using FinishedRuns = std::map<CompareTask, ComparedRun>;
+using FinishedRuns = TreeMap<CompareTask, ComparedRun>;
 
 struct Compared {
   std::vector<ComparedRun> runs;  // in the order of ComparisonRecord::runs

@@ -1,10 +1,10 @@
 #include "sim/explore/compare/glossary.hpp"
 
-#include <algorithm>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
@@ -55,7 +55,7 @@ void add_glossary(Plan& plan) {
     if (preset != nullptr) words.emplace_back(preset->help);
     if (preset == nullptr && schedule) words = glossary::strategy_words(*schedule);
   }
-  const auto varied = std::ranges::find_if(
+  const auto varied = algo::find_if(
       record.vary, [](const VariedPath& each) { return same_name(each.path, kIncidentPath); });
   for (std::size_t cell = 0; varied != record.vary.end() && cell < record.cells(); ++cell) {
     const std::string name =

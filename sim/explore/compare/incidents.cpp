@@ -1,11 +1,11 @@
 #include "sim/explore/compare/incidents.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 
 namespace rejoin::sim::planning {
 
 const Vary* incidents_of(const CompareRequest& command) {
-  const auto found = std::ranges::find_if(
+  const auto found = algo::find_if(
       command.vary, [](const Vary& each) { return same_name(each.path, kIncidentPath); });
   return found == command.vary.end() ? nullptr : &*found;
 }
@@ -15,7 +15,7 @@ void add_incidents(CompareRequest& command, const Frontend& frontend) {
   Selection selection = command.selection;
   auto loaded = frontend.load(selection);
   if (!loaded) {
-    std::erase_if(selection.overrides, [](const Override& each) {
+    algo::erase_if(selection.overrides, [](const Override& each) {
       return !normal_name(each.path).starts_with(kIncidentPath);
     });
     loaded = frontend.load(selection);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
 #include "reports/shell_word.hpp"
@@ -35,7 +36,7 @@ void add_variants(CompareRequest& command, const Frontend& frontend) {
   std::vector<Candidate> given = command.candidates;
   for (const std::string& name : command.flag == "--system" ? command.strategies : Words{})
     given.push_back({.name = name, .overrides = {{"cluster.system", name}}, .where = {}});
-  const bool has_several = std::ranges::count_if(given, [](const Candidate& each) {
+  const bool has_several = algo::count_if(given, [](const Candidate& each) {
                              return !system_file_of(each).empty();
                            }) > 1;
   std::vector<Candidate> all;
@@ -70,9 +71,9 @@ void add_variants(CompareRequest& command, const Frontend& frontend) {
 }
 
 void use_sketches(const std::vector<Candidate>& of_file, CompareRequest& command) {
-  if (std::ranges::all_of(command.candidates, &std::string::empty, system_file_of)) return;
+  if (algo::all_of(command.candidates, &std::string::empty, system_file_of)) return;
   for (Candidate& each : command.candidates) {
-    const auto sketch = std::ranges::find(of_file, each.name, &Candidate::name);
+    const auto sketch = algo::find(of_file, each.name, &Candidate::name);
     if (sketch != of_file.end() && has_setting(each, "sync")) each.overrides = sketch->overrides;
   }
 }

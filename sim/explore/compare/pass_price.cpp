@@ -1,12 +1,13 @@
 #include "sim/explore/compare/pass_price.hpp"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <tuple>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
+#include "model/tree_map.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
 #include "sim/run/verify/canonical.hpp"
 
@@ -29,7 +30,7 @@ Schedule at_rest(Schedule schedule) {
   const auto is_fault = [](const Step& step) {
     return std::holds_alternative<action::Inject>(step.action);
   };
-  steps.erase(schedule.preload.empty() ? std::ranges::find_if(steps, is_fault) : steps.begin(),
+  steps.erase(schedule.preload.empty() ? algo::find_if(steps, is_fault) : steps.begin(),
               steps.end());
   for (SyncOptions::Mechanism& each : schedule.node.sync.mechanisms) {
     if (pass_period(each) == 0ns) continue;
@@ -66,7 +67,7 @@ std::optional<Pass> measure_once(const Schedule& quiet, std::size_t mechanism, D
                                  const RunOptions& options) {
   constexpr std::size_t kRememberedMax = 256;
   using Inputs = std::tuple<std::string, std::size_t, Duration>;
-  static std::map<Inputs, std::optional<Pass>> known;
+  static TreeMap<Inputs, std::optional<Pass>> known;
   if (known.size() == kRememberedMax) known.clear();
   const auto [entry, is_new] =
       known.try_emplace(Inputs{to_hex(hash128(encode_schedule(quiet))), mechanism, period});
@@ -75,7 +76,7 @@ std::optional<Pass> measure_once(const Schedule& quiet, std::size_t mechanism, D
 }
 
 void charge(const Pass& pass, Duration period, Duration run_length, CostDetails::Metrics& costs,
-            std::map<std::string, Ledger>& ledgers) {
+            TreeMap<std::string, Ledger>& ledgers) {
   const auto add = [&](const char* name, std::int64_t bytes) {
     if (!costs.contains(name)) return;
     const std::int64_t before = costs[name].value_or(0);
@@ -109,7 +110,7 @@ void price_passes(const Schedule& schedule, const RunOptions& options, RunRecord
   const Schedule quiet = pass_price::at_rest(schedule);
   MonotonicTime loaded{};
   for (const Transition& step : record.transitions) {
-    if (std::ranges::count(quiet.timeline, step.label, &Step::label) != 0)
+    if (algo::count(quiet.timeline, step.label, &Step::label) != 0)
       loaded = std::max(loaded, step.completed);
   }
   for (std::size_t i = 0; i < schedule.node.sync.mechanisms.size(); ++i) {

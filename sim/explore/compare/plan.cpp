@@ -4,13 +4,14 @@
 
 #include <algorithm>
 #include <range/v3/view/zip.hpp>
-#include <set>
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/words.hpp"
 #include "reports/terminal/errors.hpp"
 #include "sim/builtin/settings/doubts.hpp"
@@ -67,7 +68,7 @@ class Complaints {
   [[nodiscard]] const std::string& text() const { return text_; }
 
  private:
-  std::set<std::string> seen_;
+  TreeSet<std::string> seen_;
   std::string text_;
 };
 
@@ -94,9 +95,9 @@ class ComparedMechanisms {
  public:
   ComparedMechanisms(const CompareRequest& command, const Frontend& frontend) : command_(command) {
     for (const std::string& strategy : command.strategies) {
-      std::set<std::string>& names = of_.emplace_back();
+      TreeSet<std::string>& names = of_.emplace_back();
       Selection selection = in_first_incident(with_strategy(command, strategy), command);
-      std::erase_if(selection.overrides, [&](const Override& each) {
+      algo::erase_if(selection.overrides, [&](const Override& each) {
         return !about(each.path).empty() || !applies_to(command, of_.size() - 1, each.path);
       });
       // What is wrong with it is told when it is loaded with all that was asked for.
@@ -125,8 +126,8 @@ class ComparedMechanisms {
       if (takes(s, path)) return {};
     }
     if (!wrong_.empty()) return wrong_;  // one that cannot be loaded may be meant
-    std::set<std::string> known;
-    for (const std::set<std::string>& names : of_) known.insert(names.begin(), names.end());
+    TreeSet<std::string> known;
+    for (const TreeSet<std::string>& names : of_) known.insert(names.begin(), names.end());
     return error_text(std::string(flag) + " " + path +
                           ": none of the compared strategies has the mechanism `" + about(path) +
                           "`",
@@ -142,16 +143,16 @@ class ComparedMechanisms {
   }
 
   const CompareRequest& command_;
-  std::vector<std::set<std::string>> of_;  // by strategy
-  std::string wrong_;                      // with the first that cannot be loaded
-  std::set<std::size_t> measured_;
+  std::vector<TreeSet<std::string>> of_;  // by strategy
+  std::string wrong_;                     // with the first that cannot be loaded
+  TreeSet<std::size_t> measured_;
 };
 
 Selection selection_of(const CompareRequest& command, const ComparedMechanisms& mechanisms,
                        std::size_t strategy) {
   Selection out = with_strategy(command, command.strategies[strategy]);
-  std::erase_if(out.overrides,
-                [&](const Override& each) { return !mechanisms.takes(strategy, each.path); });
+  algo::erase_if(out.overrides,
+                 [&](const Override& each) { return !mechanisms.takes(strategy, each.path); });
   if (mechanisms.measures_repair(strategy))
     out.overrides.push_back({"limits.measure-repair", "true"});
   return with_candidate(std::move(out), command, strategy);
@@ -216,10 +217,10 @@ void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& recor
 
 // A strategy that does not use a varied setting is one candidate, and not one for each value.
 void mark_unused_settings(const Scenarios& scenarios, ComparisonRecord& record, Words& notes) {
-  std::map<std::string, Words> unaffected;  // strategies, by path
+  TreeMap<std::string, Words> unaffected;  // strategies, by path
   for (std::size_t s = 0; s < scenarios.size() && !record.vary.empty(); ++s) {
     std::vector<std::string> unused;
-    std::set<std::string> kinds;
+    TreeSet<std::string> kinds;
     for (const Scenario& cell : scenarios[s]) {
       const auto schedule = cell.materialise(record.first_seed);
       if (!schedule) continue;
@@ -230,7 +231,7 @@ void mark_unused_settings(const Scenarios& scenarios, ComparisonRecord& record, 
       const auto is_it = [&varied](const std::string& path) {
         return same_name(path, varied.path);
       };
-      if (kinds.size() != 1 || std::ranges::none_of(unused, is_it)) continue;
+      if (kinds.size() != 1 || algo::none_of(unused, is_it)) continue;
       // The values of other paths are conditions, and every candidate takes part in each.
       if (normal_name(varied.path).starts_with("fetch.")) varied.had_by[s] = false;
       unaffected[varied.path].push_back(record.strategies[s]);
@@ -258,8 +259,8 @@ std::string tolerance_problem(const Scenarios& scenarios, const ComparisonRecord
 
 // Then repair traffic says little, because ordinary reads and writes differ in cost too.
 bool replicate_differently(const Scenarios& scenarios, std::uint64_t seed) {
-  std::set<std::string> kinds;
-  std::set<std::uint32_t> copies;
+  TreeSet<std::string> kinds;
+  TreeSet<std::uint32_t> copies;
   for (const auto& cells : scenarios) {
     for (const Scenario& each : cells) {
       const auto schedule = each.materialise(seed);
@@ -309,8 +310,8 @@ std::vector<VariedPath> vary_of(const CompareRequest& command,
 // The file's own strategy or system, without the settings that are varied.
 std::string strategy_of(const Schedule& schedule, const std::vector<Vary>& vary) {
   Schedule fixed = schedule;
-  std::erase_if(fixed.cluster.system.settings, [&vary](const auto& setting) {
-    return std::ranges::any_of(vary, [&setting](const Vary& each) {
+  algo::erase_if(fixed.cluster.system.settings, [&vary](const auto& setting) {
+    return algo::any_of(vary, [&setting](const Vary& each) {
       return each.path.ends_with(".settings." + setting.first);
     });
   });
@@ -331,8 +332,8 @@ std::string about_of(const LoadedFile& base, const Schedule& schedule) {
 tl::expected<LoadedFile, std::string> load_without_strategy(Selection selection,
                                                             const Frontend& frontend) {
   selection.expectations = false;
-  std::erase_if(selection.overrides,
-                [](const Override& each) { return normal_name(each.path).starts_with("sync."); });
+  algo::erase_if(selection.overrides,
+                 [](const Override& each) { return normal_name(each.path).starts_with("sync."); });
   return frontend.load(selection);
 }
 
@@ -343,7 +344,7 @@ tl::expected<LoadedFile, std::string> load_base(const CompareRequest& command,
   Selection selection = in_first_incident(command.selection, command);
   const auto loaded = load_without_strategy(selection, frontend);
   if (loaded || (command.flag != "--system" && command.mixed_flags.empty())) return loaded;
-  std::erase_if(selection.overrides, [](const Override& each) {
+  algo::erase_if(selection.overrides, [](const Override& each) {
     return normal_name(each.path).starts_with("cluster.system.");
   });
   return load_without_strategy(selection, frontend);
@@ -447,7 +448,7 @@ std::string overlap_problem(const CompareRequest& command) {
       const auto is_it = [&](const Override& each) {
         return same_name(each.path, path) && each.value != kUnset;
       };
-      if (std::ranges::any_of(candidate.overrides, is_it)) names.push_back(candidate.name);
+      if (algo::any_of(candidate.overrides, is_it)) names.push_back(candidate.name);
     }
     return names;
   };
@@ -483,7 +484,7 @@ std::string command_problem(const CompareRequest& command) {
   }
   if (std::string problem = overlap_problem(command); !problem.empty()) return problem;
   const auto is_reference = [&](auto& name) { return same_name(name, command.reference); };
-  if (command.reference.empty() || std::ranges::any_of(command.strategies, is_reference)) return {};
+  if (command.reference.empty() || algo::any_of(command.strategies, is_reference)) return {};
   return error_text("--reference: `" + command.reference + "` is not compared",
                     hint_of(command.reference, command.strategies, "strategies"));
 }
@@ -491,8 +492,8 @@ std::string command_problem(const CompareRequest& command) {
 // The command that works, if all that some strategies lack is versions.
 std::string versions_hint(CompareRequest command, const Frontend& frontend) {
   if (command.flag != "--sync") return {};
-  std::erase_if(command.selection.overrides,
-                [](const Override& each) { return same_name(each.path, "versions"); });
+  algo::erase_if(command.selection.overrides,
+                 [](const Override& each) { return same_name(each.path, "versions"); });
   command.selection.overrides.push_back(simplest_versions());
   const ComparedMechanisms mechanisms(command, frontend);
   auto plan = begin_plan(command, mechanisms, frontend);
@@ -513,8 +514,7 @@ tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
   use_sketches(question.candidates, command);
   for (const ComparisonQuestion::Condition& condition : question.conditions) {
     const auto is_it = [&](const auto& each) { return same_name(each.path, condition.path); };
-    if (std::ranges::any_of(command.vary, is_it) ||
-        std::ranges::any_of(command.selection.overrides, is_it)) {
+    if (algo::any_of(command.vary, is_it) || algo::any_of(command.selection.overrides, is_it)) {
       continue;
     }
     command.vary.push_back(
@@ -522,8 +522,7 @@ tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
   }
   for (const std::string& path : Words{std::string(kCandidatePath), kHazardPath}) {
     const auto selects = [&path](const auto& each) { return same_name(each.path, path); };
-    if (std::ranges::none_of(command.selection.overrides, selects) &&
-        std::ranges::none_of(command.vary, selects))
+    if (algo::none_of(command.selection.overrides, selects) && algo::none_of(command.vary, selects))
       continue;
     return tl::unexpected(error_text(
         fmt::format("`rejoin compare` runs all {0}s, so it cannot set or vary `{0}`", path),
@@ -539,7 +538,7 @@ tl::expected<CompareRequest, std::string> with_question(CompareRequest command,
   if (!command.strategies.empty()) {
     // A parameter of the file's own mechanisms goes with them.
     const ComparedMechanisms mechanisms(command, frontend);
-    std::erase_if(command.vary, [&](const Vary& each) {
+    algo::erase_if(command.vary, [&](const Vary& each) {
       return each.is_from_file && !mechanisms.wrong("condition", each.path).empty();
     });
   } else {

@@ -11,7 +11,7 @@
 #include "model/comparison_record.hpp"
 #include "sim/explore/compare/sizing.hpp"
 #include "sim/explore/fuzz/campaign.hpp"
-#include "sim/explore/selection.hpp"
+#include "sim/rerun/selection.hpp"
 
 namespace rejoin::sim::planning {
 

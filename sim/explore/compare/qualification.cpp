@@ -2,16 +2,18 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <map>
 #include <span>
 
+#include "model/algo.hpp"
 #include "model/math.hpp"
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/omissions.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/requests.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::sim {
 
@@ -50,7 +52,7 @@ std::optional<Defeat> unmet(const Requirement& wanted, const Runs& runs) {
   if (sorted.size() < runs.size() && !wanted.is_default)
     return defeat(Kind::unmeasured, 0, std::ssize(runs) - std::ssize(sorted));
   if (sorted.empty()) return std::nullopt;
-  if (sorted.back() == kNever) return defeat(Kind::never, 0, std::ranges::count(sorted, kNever));
+  if (sorted.back() == kNever) return defeat(Kind::never, 0, algo::count(sorted, kNever));
   if (wanted.at_most && sorted.back() > *wanted.at_most)
     return defeat(Kind::above_limit, sorted.back(),
                   sorted.end() - std::ranges::upper_bound(sorted, *wanted.at_most));
@@ -63,7 +65,7 @@ std::optional<Defeat> unmet(const Requirement& wanted, const Runs& runs) {
 // Names the first violated invariant that `counts`.
 template <class Counts>
 std::optional<Defeat> violation(const Runs& runs, Counts counts) {
-  std::map<std::string, std::uint64_t> seeds;
+  TreeMap<std::string, std::uint64_t> seeds;
   for (const ComparedRun* run : runs) {
     for (const BrokenInvariant& each : run->broken) {
       if (counts(each)) ++seeds[each.invariant];
@@ -89,7 +91,7 @@ Requirement widened(Requirement wanted, std::int64_t percent) {
 
 // The runs may miss the limits by `percent`.
 std::optional<Defeat> disqualification(const Goal& goal, const Runs& runs, std::int64_t percent) {
-  if (std::ranges::any_of(runs, [](const ComparedRun* run) { return run->end != RunEnd::whole; }))
+  if (algo::any_of(runs, [](const ComparedRun* run) { return run->end != RunEnd::whole; }))
     return Defeat{.kind = Kind::invalid_run};
   if (auto broken = violation(runs, [](const auto& each) { return each.promised; })) return broken;
   for (const Requirement& wanted : goal.require) {
@@ -97,7 +99,7 @@ std::optional<Defeat> disqualification(const Goal& goal, const Runs& runs, std::
   }
   if (auto missing = unmet({.metric = goal.minimize}, runs)) return missing;
   return violation(runs, [&goal](const BrokenInvariant& each) {
-    return each.is_listed && std::ranges::count(goal.tolerate, each.invariant) == 0;
+    return each.is_listed && algo::count(goal.tolerate, each.invariant) == 0;
   });
 }
 
@@ -116,7 +118,7 @@ bool depends_on_exact_time(const Goal& goal, const ComparedRun& run) {
     return is_duration(metric) ? ranked_value(run, metric).value_or(kNever) : kNever;
   };
   return time_of(goal.minimize) / 100 * kEstimateErrorPercent < error ||
-         std::ranges::any_of(goal.require, [&](const Requirement& each) {
+         algo::any_of(goal.require, [&](const Requirement& each) {
            return each.at_most && time_of(each.metric) > *each.at_most &&
                   time_of(each.metric) - error <= *each.at_most;
          });
@@ -194,7 +196,7 @@ void require_same_service(const ComparisonRecord& record,
                           std::vector<RankedCandidate>& candidates) {
   constexpr std::int64_t kRatePercentMin = 90;  // A run reports no smaller shortfall.
   std::vector<RankedCandidate> rivals = candidates;
-  std::erase_if(rivals, [](const RankedCandidate& each) { return each.defeat.has_value(); });
+  algo::erase_if(rivals, [](const RankedCandidate& each) { return each.defeat.has_value(); });
   for (RankedCandidate& each : candidates) {
     for (const RankedCandidate& rival : rivals) {
       if (each.defeat) break;
@@ -221,10 +223,9 @@ void require_same_service(const ComparisonRecord& record,
 bool changes_step(const ComparisonRecord& record, std::size_t strategy, const std::string& label) {
   if (record.candidate_settings.empty()) return false;
   const std::string step = normal_name("timeline." + label + ".");
-  return std::ranges::any_of(
-      record.candidate_settings[strategy], [&](const CandidateSetting& each) {
-        return same_name(each.path, "timeline") || normal_name(each.path + ".").starts_with(step);
-      });
+  return algo::any_of(record.candidate_settings[strategy], [&](const CandidateSetting& each) {
+    return same_name(each.path, "timeline") || normal_name(each.path + ".").starts_with(step);
+  });
 }
 
 // `met` is a request that another candidate exercised. A step that only that one has is a part of
@@ -250,7 +251,7 @@ void require_same_faults(const ComparisonRecord& record, std::vector<RankedCandi
   for (RankedCandidate& each : candidates) {
     if (each.defeat) continue;
     const RequestLedger own = reports::requests_in(record, each.strategy, each.cell);
-    const auto spared = std::ranges::find_if(all.outcomes, [&](const RequestOutcome& met) {
+    const auto spared = algo::find_if(all.outcomes, [&](const RequestOutcome& met) {
       return met.exercised != 0 && is_spared(record, each, own, met);
     });
     if (spared == all.outcomes.end()) continue;
@@ -272,8 +273,8 @@ bool meets_goal(const Goal& goal, const ComparedRun& run) {
 
 bool is_defeated_before(const Goal& goal, const ComparedRun& run, std::size_t requirement) {
   const auto is_promised = [](const BrokenInvariant& each) { return each.promised; };
-  return std::ranges::any_of(run.broken, is_promised) ||
-         std::ranges::any_of(std::span(goal.require).first(requirement), [&](const auto& wanted) {
+  return algo::any_of(run.broken, is_promised) ||
+         algo::any_of(std::span(goal.require).first(requirement), [&](const auto& wanted) {
            return qualification::unmet(qualification::widened(wanted, kEstimateErrorPercent),
                                        {&run})
                .has_value();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
@@ -17,7 +18,7 @@ constexpr std::uint64_t kSeedsToDrop = 3;
 constexpr std::uint64_t kSteadySeeds = 2;
 
 bool estimates_traffic(const ComparisonRecord& record) {
-  const auto spec = std::ranges::find(metric_specs(), record.goal.minimize, &MetricSpec::name);
+  const auto spec = algo::find(metric_specs(), record.goal.minimize, &MetricSpec::name);
   return record.scale > 1 && spec != metric_specs().end() && spec->scaling == Scaling::traffic;
 }
 

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
 #include "sim/explore/compare/qualification.hpp"
@@ -32,7 +33,7 @@ std::string candidate_name(const ComparisonRecord& record, std::size_t strategy,
     const VariedPath& varied = record.vary[i];
     if (!is_parameter(varied) || !varied.is_had_by(strategy)) continue;
     const std::string last = varied.path.substr(varied.path.rfind('.') + 1);
-    const bool is_ambiguous = std::ranges::count_if(record.vary, [&](const VariedPath& other) {
+    const bool is_ambiguous = algo::count_if(record.vary, [&](const VariedPath& other) {
                                 return other.path.ends_with("." + last);
                               }) > 1;
     append_item(parameters, (is_ambiguous ? varied.path : last) + "=" + values[i]);
@@ -68,16 +69,16 @@ void order_close_ones(const ComparisonRecord& record, std::vector<RankedCandidat
     each.rank = CandidateRank::tied;
     each.tie_cost = reports::typical_value(record, each, "outage_day_bytes");
   }
-  std::ranges::stable_sort(
-      close, {}, [](const RankedCandidate& each) { return each.tie_cost.value_or(kNever); });
+  algo::stable_sort(close, {},
+                    [](const RankedCandidate& each) { return each.tie_cost.value_or(kNever); });
 }
 
 void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates) {
   const auto merit = [&record](const RankedCandidate& each) {
     return std::pair(each.rank, oriented(record.goal, each.ranked_cost()).value_or(kNever));
   };
-  std::ranges::stable_sort(candidates, {}, merit);
-  std::ranges::stable_sort(candidates, {}, [&record](const RankedCandidate& each) {
+  algo::stable_sort(candidates, {}, merit);
+  algo::stable_sort(candidates, {}, [&record](const RankedCandidate& each) {
     return distance_from_goal(record, each);
   });
   order_close_ones(record, candidates);
@@ -101,7 +102,7 @@ void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidat
                           .best = best.ranked_cost().value_or(0),
                           .is_at_full_size = other.is_refuted()};
   }
-  std::ranges::stable_sort(candidates, {}, &RankedCandidate::rank);
+  algo::stable_sort(candidates, {}, &RankedCandidate::rank);
 }
 
 // Invariant 6.
@@ -132,7 +133,7 @@ std::vector<Recommendation> across_incidents(std::vector<Recommendation> all,
   std::vector<Recommendation> out;
   for (Recommendation& each : all) {
     each.values.erase(each.values.begin() + place);
-    auto whole = std::ranges::find(out, each.values, &Recommendation::values);
+    auto whole = algo::find(out, each.values, &Recommendation::values);
     if (whole == out.end()) whole = out.insert(whole, each);
     for (std::size_t i = 0; i < each.candidates.size(); ++i)
       whole->candidates[i].incidents.push_back(each.candidates[i]);
@@ -144,7 +145,7 @@ std::vector<Recommendation> across_incidents(std::vector<Recommendation> all,
 // The candidates of each condition, not yet assessed.
 std::vector<Recommendation> conditions_of(const ComparisonRecord& record) {
   std::vector<Recommendation> out;
-  std::map<std::vector<std::string>, std::size_t> places;
+  TreeMap<std::vector<std::string>, std::size_t> places;
   for (std::size_t strategy = 0; strategy < record.strategies.size(); ++strategy) {
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
       const std::vector<std::string> all = record.values_of(cell);
@@ -197,13 +198,13 @@ Recommendations recommend(const ComparisonRecord& record) {
     return reports::metric_of(run, "recovery_bytes").has_value();
   };
   const bool has_choice =
-      (!reports::compares_systems(record) || std::ranges::any_of(record.runs, has_cost)) &&
+      (!reports::compares_systems(record) || algo::any_of(record.runs, has_cost)) &&
       conditions.front().candidates.size() > 1;
   if (!record.goal.is_asked && !has_choice) return {};
   for (Recommendation& condition : conditions) qualify(record, condition.candidates);
   Recommendations out;
   out.scale = record.scale;
-  std::map<std::string, double> sizes;  // of the values that are quantities
+  TreeMap<std::string, double> sizes;  // of the values that are quantities
   for (const VariedPath& varied : record.vary) {
     if (ranking::is_parameter(varied)) continue;
     if (same_name(varied.path, kIncidentPath)) {
@@ -219,8 +220,8 @@ Recommendations recommend(const ComparisonRecord& record) {
   for (Recommendation& condition : conditions) ranking::rank(record, condition.candidates);
   out.is_ordered = out.paths.size() == 1 && sizes.size() == conditions.size();
   if (out.is_ordered) {
-    std::ranges::stable_sort(conditions, {},
-                             [&](const Recommendation& each) { return sizes.at(each.values[0]); });
+    algo::stable_sort(conditions, {},
+                      [&](const Recommendation& each) { return sizes.at(each.values[0]); });
   }
   out.conditions = std::move(conditions);
   return out;

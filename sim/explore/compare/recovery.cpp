@@ -1,11 +1,12 @@
 #include "sim/explore/compare/recovery.hpp"
 
 #include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/listing.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/scenario/parse/tree.hpp"
 #include "sim/system/measures/recovery_cost.hpp"
@@ -21,7 +22,7 @@ bool is_of_recovery(const std::string& metric) {
 }
 
 bool needs_builtin_node(const std::string& metric) {
-  const auto spec = std::ranges::find(metric_specs(), metric, &MetricSpec::name);
+  const auto spec = algo::find(metric_specs(), metric, &MetricSpec::name);
   return spec != metric_specs().end() && !is_of_recovery(metric) &&
          (spec->of == MetricOf::builtin || spec->of == MetricOf::cost);
 }
@@ -39,8 +40,7 @@ bool needs_repair_measured(const CompareRequest& command, const Scenario& scenar
   };
   if (capabilities_of(schedule).reports_internals || schedule.limits.measure_repair ||
       !obstacle_to_watching(measured).empty() ||
-      std::ranges::any_of(command.selection.overrides, sets_it) ||
-      std::ranges::any_of(command.vary, sets_it))
+      algo::any_of(command.selection.overrides, sets_it) || algo::any_of(command.vary, sets_it))
     return false;
   const Goal& goal = scenario.question().goal;
   const auto is_required = [](const Requirement& each) {
@@ -50,17 +50,17 @@ bool needs_repair_measured(const CompareRequest& command, const Scenario& scenar
     const InvariantTraits& traits = Invariants::find(name)->traits;
     return traits.reads_replicas && !traits.finds_lost_writes;
   };
-  return is_of_recovery(goal.minimize) || std::ranges::any_of(goal.require, is_required) ||
-         std::ranges::any_of(command.metrics, is_of_recovery) ||
-         std::ranges::any_of(scenario.thresholds(), is_of_recovery, &Threshold::metric) ||
-         std::ranges::any_of(schedule.check, needs_agreement) || scenario.has_system_file();
+  return is_of_recovery(goal.minimize) || algo::any_of(goal.require, is_required) ||
+         algo::any_of(command.metrics, is_of_recovery) ||
+         algo::any_of(scenario.thresholds(), is_of_recovery, &Threshold::metric) ||
+         algo::any_of(schedule.check, needs_agreement) || scenario.has_system_file();
 }
 
 void rank_by_recovery(Plan& plan) {
   ComparisonRecord& record = plan.record;
   bool has_builtin = false;
   bool has_system_file = false;
-  std::set<std::uint32_t> sizes;
+  TreeSet<std::uint32_t> sizes;
   for (const std::vector<Scenario>& cells : plan.scenarios) {
     const auto schedule = cells.front().materialise(record.first_seed);
     if (!schedule) continue;

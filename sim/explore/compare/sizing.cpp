@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
 #include "sim/builtin/scaling/accuracy.hpp"
 #include "sim/builtin/settings/run_estimate.hpp"
@@ -23,7 +24,7 @@ std::string inestimable_metric(const ComparisonRecord& record) {
   for (const Requirement& each : record.goal.require) names.push_back(each.metric);
   for (const Threshold& each : record.thresholds) names.push_back(each.metric);
   for (const std::string& name : names) {
-    const auto spec = std::ranges::find(metric_specs(), name, &MetricSpec::name);
+    const auto spec = algo::find(metric_specs(), name, &MetricSpec::name);
     if (spec == metric_specs().end() || spec->scaling == Scaling::unknown ||
         spec->scaling == Scaling::rough)
       return name;
@@ -67,7 +68,7 @@ std::uint32_t best_scale(const Schedules& schedules, const MemoryLimit& limit, b
     const auto is_large = [next](const Schedule& each) {
       return each.preload.keys.count / next >= kKeysMin;
     };
-    const bool is_better = saves_time && std::ranges::all_of(schedules, is_large) &&
+    const bool is_better = saves_time && algo::all_of(schedules, is_large) &&
                            first_distortion(schedules, next).empty();
     if (!is_better && !memory_problem(schedules, scale, limit)) return scale;
   }
@@ -163,7 +164,7 @@ tl::expected<ComparisonSize, Complaint> size_comparison(
   const bool has_short_runs = schedules.size() < scenarios.size() * record.cells();
   const std::uint32_t given = schedules.front().preload.scale;
   if ((has_short_runs && given > 1) ||
-      std::ranges::any_of(schedules, [given](auto& each) { return each.preload.scale != given; })) {
+      algo::any_of(schedules, [given](auto& each) { return each.preload.scale != given; })) {
     return tl::unexpected(
         Complaint{.where = {},
                   .what = "preload.scale differs between the runs of this comparison",

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <set>
 #include <string>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/parts.hpp"
 #include "sim/explore/compare/caveats/hazards.hpp"
 #include "sim/explore/compare/reasons/bottlenecks.hpp"
@@ -97,9 +98,9 @@ void WorkLeft::expect_reruns(const FinishedRuns& finished) {
   // This is an average, as some losers have no rematch, and others a second step.
   const auto later_runs =
       static_cast<std::int64_t>(std::min<std::uint64_t>(record_.seeds_asked - 1, 3));
-  const bool is_first_step = std::ranges::all_of(
+  const bool is_first_step = algo::all_of(
       finished, [](const FinishedRuns::value_type& each) { return each.first.changes.empty(); });
-  std::set<const Share*> counted;
+  TreeSet<const Share*> counted;
   for (const CompareTask& task :
        find_bottlenecks(record_, scenarios_, finished, options_.are_runs_long).tasks) {
     Share& share = share_of(task.strategy, task.cell);
@@ -109,7 +110,7 @@ void WorkLeft::expect_reruns(const FinishedRuns& finished) {
 
 // If a hazard harms a winner, its rivals run some too.
 void WorkLeft::expect_hazards() {
-  std::set<std::string> counted;
+  TreeSet<std::string> counted;
   for (const Recommendation& condition : record_.recommendations.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
       if (each.rank == CandidateRank::disqualified || !counted.insert(each.name).second) continue;

@@ -1,10 +1,11 @@
 #include "sim/explore/compare/worst_phase.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
@@ -35,14 +36,14 @@ std::vector<Requirement> times_of(const Goal& goal) {
 // No phase can save such a candidate, or change the reason that the report gives.
 bool has_lost_anyway(const Goal& goal, const std::vector<Requirement>& times,
                      const ComparedRun& run) {
-  const auto first_time = std::ranges::find_if(goal.require, [&times](const Requirement& each) {
-    return std::ranges::count(times, each.metric, &Requirement::metric) != 0;
+  const auto first_time = algo::find_if(goal.require, [&times](const Requirement& each) {
+    return algo::count(times, each.metric, &Requirement::metric) != 0;
   });
   return is_defeated_before(goal, run, static_cast<std::size_t>(first_time - goal.require.begin()));
 }
 
 bool misses_a_limit(const ComparedRun& run, const std::vector<Requirement>& times) {
-  return std::ranges::any_of(times, [&run](const Requirement& each) {
+  return algo::any_of(times, [&run](const Requirement& each) {
     return reports::ranked_value(run, each.metric) > each.at_most.value_or(reports::kNever - 1);
   });
 }
@@ -50,16 +51,16 @@ bool misses_a_limit(const ComparedRun& run, const std::vector<Requirement>& time
 // A pass that waits for a peer can hold up the repair on return for one timeout.
 bool could_a_timeout_matter(const ComparedRun& run, const std::vector<Requirement>& times,
                             Duration timeout) {
-  return std::ranges::any_of(times, [&](const Requirement& each) {
+  return algo::any_of(times, [&](const Requirement& each) {
     return !each.at_most || reports::metric_of(run, each.metric) > *each.at_most - timeout.count();
   });
 }
 
 // Returns how long before the edge the pass should begin, in each attempt.
-std::set<Duration> leads_of(const Schedule& schedule, const std::vector<FaultEdge>& edges,
-                            std::size_t edge) {
+TreeSet<Duration> leads_of(const Schedule& schedule, const std::vector<FaultEdge>& edges,
+                           std::size_t edge) {
   const Duration timeout = schedule.node.sync.fetch_timeout;
-  std::set<Duration> out = {1ms};
+  TreeSet<Duration> out = {1ms};
   if (!edges[edge].pass_repair) return out;
   // A pass gives up on each silent peer in turn, perhaps after several attempts.
   const SyncOptions& sync = schedule.node.sync;
@@ -84,24 +85,23 @@ Duration shortest_period(const NodeOptions& node) {
 bool was_pass_useful(const Schedule& schedule, const ComparedRun& run, MonotonicTime edge) {
   const Duration period = shortest_period(schedule.node);
   const Duration until_next = period - (edge - MonotonicTime(schedule.node.sync.pass_at)) % period;
-  return std::ranges::any_of(run.details.fault_edges, [&](const FaultEdge& each) {
+  return algo::any_of(run.details.fault_edges, [&](const FaultEdge& each) {
     return each.pass_repair && *each.pass_repair >= edge && *each.pass_repair - edge < until_next;
   });
 }
 
 bool allows_whole_cycle(const NodeOptions& node, const std::vector<Requirement>& times) {
-  return std::ranges::all_of(times, [&node](const Requirement& each) {
+  return algo::all_of(times, [&node](const Requirement& each) {
     return reports::is_repair_time(each.metric) && each.at_most >= pass_cycle(node).count();
   });
 }
 
 // The next pass need not meet the stale copy: that depends on whose turn it is.
-std::set<std::uint32_t> other_turns(const NodeOptions& node,
-                                    const std::vector<Requirement>& times) {
-  std::set<std::uint32_t> out;
+TreeSet<std::uint32_t> other_turns(const NodeOptions& node, const std::vector<Requirement>& times) {
+  TreeSet<std::uint32_t> out;
   if (allows_whole_cycle(node, times)) return out;
   const bool visits_some =
-      std::ranges::any_of(node.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
+      algo::any_of(node.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
         return each.params.has("visits") && each.params.get<std::int64_t>("visits") != 0;
       });
   constexpr std::uint32_t kStartsMax = 12;
@@ -122,7 +122,7 @@ class Search {
     options_.pass_deadline = std::max(options.pass_deadline, 2 * first.length);
   }
 
-  std::map<std::string, WorstPhase> run() {
+  TreeMap<std::string, WorstPhase> run() {
     const std::vector<FaultEdge>& edges = worst_.details.fault_edges;
     const bool is_close = could_a_timeout_matter(worst_, times_, schedule_.node.sync.fetch_timeout);
     for (std::size_t edge = edges.size(); edge-- > 0;) {
@@ -189,8 +189,8 @@ class Search {
 }  // namespace
 }  // namespace worst_phase
 
-std::map<std::string, WorstPhase> worst_phases(const Schedule& schedule, const RunOptions& options,
-                                               const Goal& goal, const ComparedRun& first) {
+TreeMap<std::string, WorstPhase> worst_phases(const Schedule& schedule, const RunOptions& options,
+                                              const Goal& goal, const ComparedRun& first) {
   std::vector<Requirement> times = worst_phase::times_of(goal);
   const bool is_pinned = schedule.node.sync.pass_at != 0ns || schedule.node.sync.pass_turn != 0;
   if (times.empty() || pass_cycle(schedule.node) == 0ns || is_pinned) return {};

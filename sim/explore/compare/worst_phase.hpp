@@ -9,19 +9,19 @@
 // reproduce.
 #pragma once
 
-#include <map>
 #include <string>
 
 #include "model/comparison_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::sim {
 
 // Returns the goal's times that are longer at another phase than in `first`, the schedule's run.
 // There is no search if that run disqualifies its candidate whatever those times are.
-[[nodiscard]] std::map<std::string, WorstPhase> worst_phases(const Schedule& schedule,
-                                                             const RunOptions& options,
-                                                             const Goal& goal,
-                                                             const ComparedRun& first);
+[[nodiscard]] TreeMap<std::string, WorstPhase> worst_phases(const Schedule& schedule,
+                                                            const RunOptions& options,
+                                                            const Goal& goal,
+                                                            const ComparedRun& first);
 
 }  // namespace rejoin::sim

@@ -1,13 +1,13 @@
 #include "sim/explore/enumerate/enumerate.hpp"
+#include "model/algo.hpp"
 #include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "model/listing.hpp"
 #include "model/wire.hpp"
-#include "sim/explore/checked_run.hpp"
+#include "sim/rerun/checked_run.hpp"
 #include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
@@ -52,7 +52,7 @@ Schedule with_requests(const SpaceOrigin& origin, const AddedFaults& faults) {
 // No other schedule exists that could have had a fault which all of these lack.
 RequestLedger of_whole_space(RequestLedger requests) {
   const auto is_flag = [](const RequestOutcome& each) { return each.name.starts_with("--"); };
-  const bool has_added = std::ranges::any_of(
+  const bool has_added = algo::any_of(
       requests.outcomes, [&](const auto& each) { return is_flag(each) && each.exercised != 0; });
   for (RequestOutcome& each : requests.outcomes) {
     if (each.exercised != 0 || !is_flag(each)) continue;
@@ -86,8 +86,7 @@ Outcome run_one(const Space& space, std::uint64_t index, RunOptions options) {
     out.trial.broke.push_back(sentence_of(signature, record));
   }
   for (std::size_t i = space.origin().schedule.timeline.size(); i < schedule.timeline.size(); ++i) {
-    const auto its =
-        std::ranges::find(record.faults, schedule.timeline[i].label, &FaultRecord::label);
+    const auto its = algo::find(record.faults, schedule.timeline[i].label, &FaultRecord::label);
     if (its == record.faults.end() || its->did == 0) out.diverged = true;
   }
   return out;
@@ -143,7 +142,7 @@ class Enumerator {
             .vacuous = progress_.vacuous,
             .first_vacuous = progress_.first_vacuous,
             .has_checked = expect.nothing || !expect.vacuous.empty() ||
-                           std::ranges::any_of(progress_.checked, is_checked),
+                           algo::any_of(progress_.checked, is_checked),
             .never_served = is_complete ? never_served(progress_.served) : "",
             .requests = is_complete && progress_.diverged == 0
                             ? of_whole_space(of_one_seed(progress_.scope.requests))
@@ -226,8 +225,8 @@ class Enumerator {
     const std::vector<std::string> required = required_invariants(file);
     for (const auto& [name, count] : trial.judged) {
       progress_.checked[name] += count;
-      const bool is_due = std::ranges::count(required, name) != 0 && !file.expect.nothing &&
-                          std::ranges::count(file.expect.vacuous, name) == 0;
+      const bool is_due = algo::count(required, name) != 0 && !file.expect.nothing &&
+                          algo::count(file.expect.vacuous, name) == 0;
       if (is_due) progress_.judged[name] += count;
     }
     for (const auto& [kind, count] : trial.served) {
@@ -250,7 +249,7 @@ class Enumerator {
   }
 
   void count_failure(std::uint64_t index, const Signature& signature, const std::string& says) {
-    auto group = std::ranges::find(progress_.groups, signature, &Group::signature);
+    auto group = algo::find(progress_.groups, signature, &Group::signature);
     if (group == progress_.groups.end()) {
       group =
           progress_.groups.insert(group, {.signature = signature, .says = says, .first = index});

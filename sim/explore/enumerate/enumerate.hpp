@@ -8,18 +8,18 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/enumerate/space.hpp"
 
 namespace rejoin::sim {
 
 // What must stay the same for progress to count, by the name that an error gives it.
-using SpaceFingerprint = std::map<std::string, std::string>;
+using SpaceFingerprint = TreeMap<std::string, std::string>;
 
 struct EnumerationProgress {
   struct Group {
@@ -37,13 +37,13 @@ struct EnumerationProgress {
   std::vector<Group> groups;
   // Invariants that the file expects to break and that its own schedule does break: these are no
   // failures. In how many schedules each broke.
-  std::map<std::string, std::uint64_t> expected;
-  std::map<std::string, std::uint64_t> judged;    // of `check`, unless expected to be vacuous
-  std::map<std::string, std::uint64_t> served{};  // as in RunRecord
-  std::uint64_t unknown = 0;                      // schedules
-  std::string why_unknown{};                      // of the first
+  TreeMap<std::string, std::uint64_t> expected;
+  TreeMap<std::string, std::uint64_t> judged;    // of `check`, unless expected to be vacuous
+  TreeMap<std::string, std::uint64_t> served{};  // as in RunRecord
+  std::uint64_t unknown = 0;                     // schedules
+  std::string why_unknown{};                     // of the first
   VerdictScope scope{};
-  std::map<std::string, std::uint64_t> checked{};  // like `judged`, with the guarantees
+  TreeMap<std::string, std::uint64_t> checked{};  // like `judged`, with the guarantees
   std::uint64_t vacuous = 0;
   std::string first_vacuous{};  // as in SearchFindings
   REJOIN_FIELDS(fingerprint, ran, failed, diverged, groups, expected, judged, served, unknown,

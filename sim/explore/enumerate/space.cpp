@@ -4,11 +4,12 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/timeline/probe_load.hpp"
@@ -48,7 +49,7 @@ struct PlainStep {
 using PlainRun = std::vector<PlainStep>;
 
 struct TargetObserver final : RunObserver {
-  std::map<std::string, std::vector<NodeId>> by_step;
+  TreeMap<std::string, std::vector<NodeId>> by_step;
 
   [[nodiscard]] FactSet interests() const override { return fact_set<fact::FaultInjected>(); }
   void after_fact(MonotonicTime /*at*/, const FactSource& /*source*/, const Fact& fact) override {
@@ -78,15 +79,14 @@ std::vector<NodeId> distinct_nodes(Schedule schedule, const SpaceBounds& bounds,
   schedule.about.clear();
   const std::string text = to_yaml(schedule);
   constexpr std::string_view kPrefix = "node-";
-  std::set<NodeId> out;
+  TreeSet<NodeId> out;
   for (const PlainStep& step : plain) out.insert(step.singled_out.begin(), step.singled_out.end());
   for (std::size_t at = text.find(kPrefix); at != text.npos; at = text.find(kPrefix, at + 1)) {
     const std::size_t end = text.find_first_not_of("0123456789", at + kPrefix.size());
     out.insert(node_from_name(std::string_view(text).substr(at, end - at)));
   }
   for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) {
-    const bool is_left_out =
-        !bounds.nodes.empty() && std::ranges::count(bounds.nodes, NodeId(n)) == 0;
+    const bool is_left_out = !bounds.nodes.empty() && algo::count(bounds.nodes, NodeId(n)) == 0;
     if (is_left_out || schedule.topology != TopologyOptions{}) out.insert(NodeId(n));
   }
   return {out.begin(), out.end()};
@@ -114,7 +114,7 @@ double estimate(const SpaceOrigin& origin, Workers& workers, const std::function
       const auto answer = faults.empty() ? root : ask(workers, encode(faults));
       if (!answer) return 0;
       std::vector<Survey::Choice> choices = survey_in(*answer).choices;
-      std::erase_if(choices, [](const Survey::Choice& choice) { return choice.nodes == 0; });
+      algo::erase_if(choices, [](const Survey::Choice& choice) { return choice.nodes == 0; });
       if (choices.empty()) break;
       for (const auto& choice : choices) sum += width * variants_of(choice.fault, origin.bounds);
       // The first of `left` uniform draws from the choices.
@@ -286,7 +286,7 @@ std::optional<SpaceRefusal> Space::misnamed_message() const {
     known.emplace_back(to_name(static_cast<Purpose>(i)));
   }
   for (const std::string& name : origin_.bounds.messages) {
-    if (std::ranges::count(known, name) != 0) continue;
+    if (algo::count(known, name) != 0) continue;
     return SpaceRefusal{"--messages: no node sends or receives `" + name + "` here",
                         counting::choose_from(name, known, "messages and purposes")};
   }

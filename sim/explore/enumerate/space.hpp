@@ -10,11 +10,11 @@
 
 #include <cstdint>
 #include <functional>
-#include <set>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/enumerate/survey.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 
@@ -77,8 +77,8 @@ class Space {
   std::vector<Point> points_;
   std::uint64_t counted_ = 1;
   std::vector<std::string> names_;
-  std::map<std::string, std::uint32_t> name_numbers_;
-  std::set<std::string> seen_;  // names of messages
+  TreeMap<std::string, std::uint32_t> name_numbers_;
+  TreeSet<std::string> seen_;  // names of messages
   SpaceSize sizes_;
   std::uint64_t digest_ = 0;
 };

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <limits>
-#include <map>
-#include <set>
 #include <tuple>
 
-#include "sim/explore/checked_run.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
+#include "sim/rerun/checked_run.hpp"
 
 namespace rejoin::sim {
 
@@ -15,13 +15,13 @@ namespace {
 
 template <class List, class Item>
 bool admits(const List& list, const Item& item) {
-  return list.empty() || std::ranges::find(list, item) != list.end();
+  return list.empty() || algo::find(list, item) != list.end();
 }
 
 // Real programs name their messages by whatever bytes they send.
 bool fits_a_file(const std::string& name) {
   return !name.empty() && name.front() != ' ' && name.back() != ' ' &&
-         std::all_of(name.begin(), name.end(), [](char c) { return c >= ' ' && c <= '~'; });
+         algo::all_of(name, [](char c) { return c >= ' ' && c <= '~'; });
 }
 
 // When the added steps begin to count: on the last whole millisecond before the window.
@@ -54,8 +54,8 @@ void add_step(Schedule& schedule, MonotonicTime at, action::Inject inject) {
   std::size_t number = 0;
   do {
     label = "added-" + std::to_string(++number);
-  } while (std::any_of(schedule.timeline.begin(), schedule.timeline.end(),
-                       [&label](const Step& step) { return same_name(step.label, label); }));
+  } while (algo::any_of(schedule.timeline,
+                        [&label](const Step& step) { return same_name(step.label, label); }));
   schedule.timeline.push_back(
       {.label = label, .trigger = trigger::At{at}, .action = std::move(inject), .where = {}});
 }
@@ -107,7 +107,7 @@ class Surveyor final : public TraceSink {
   [[nodiscard]] Survey finish() const {
     Survey out;
     out.messages.assign(names_.begin(), names_.end());
-    const std::map<NodeId, std::uint32_t> stands_for = classes();
+    const TreeMap<NodeId, std::uint32_t> stands_for = classes();
     const Point* before = nullptr;
     for (const Point& point : points_) {
       const auto its = stands_for.find(point.fault.node);
@@ -130,7 +130,7 @@ class Surveyor final : public TraceSink {
   };
   // How often a node passed each boundary: by peer, whether a fault could be added there, kind of
   // boundary and name of the message.
-  using Role = std::map<std::tuple<std::uint32_t, bool, Boundary, std::string>, std::uint32_t>;
+  using Role = TreeMap<std::tuple<std::uint32_t, bool, Boundary, std::string>, std::uint32_t>;
 
   [[nodiscard]] static bool is_at(const AddedFault& a, const AddedFault& b) {
     return a.node == b.node && a.boundary == b.boundary && a.nth == b.nth && a.message == b.message;
@@ -169,17 +169,17 @@ class Surveyor final : public TraceSink {
       const auto found = other.find(key);
       return found != other.end() && found->second == each.second;
     };
-    return one.size() == other.size() && std::all_of(one.begin(), one.end(), is_mirrored);
+    return one.size() == other.size() && algo::all_of(one, is_mirrored);
   }
 
   // For how many nodes each stands; 0: a lower one stands for it. Absent: for itself.
-  [[nodiscard]] std::map<NodeId, std::uint32_t> classes() const {
-    std::map<NodeId, std::uint32_t> out;
+  [[nodiscard]] TreeMap<NodeId, std::uint32_t> classes() const {
+    TreeMap<NodeId, std::uint32_t> out;
     for (const auto& item : roles_) {
       const NodeId node = item.first;
-      const bool was_struck = std::ranges::count(faults_, node, &AddedFault::node) != 0;
+      const bool was_struck = algo::count(faults_, node, &AddedFault::node) != 0;
       if (was_struck || std::ranges::binary_search(origin_.distinct, node)) continue;
-      const auto like = std::find_if(out.begin(), out.end(), [&](const auto& lower) {
+      const auto like = algo::find_if(out, [&](const auto& lower) {
         return lower.second != 0 && play_one_role(lower.first, node);
       });
       if (like != out.end()) ++like->second;
@@ -195,15 +195,15 @@ class Surveyor final : public TraceSink {
   const bool crashes_;
   const bool holds_;
   std::size_t struck_ = 0;  // of faults_
-  std::map<std::tuple<NodeId, Boundary, std::string>, std::uint32_t> counts_;
-  std::map<NodeId, Role> roles_;
-  std::set<std::string> names_;
-  std::set<std::uint64_t> eventful_;  // events in which a process published a fact
+  TreeMap<std::tuple<NodeId, Boundary, std::string>, std::uint32_t> counts_;
+  TreeMap<NodeId, Role> roles_;
+  TreeSet<std::string> names_;
+  TreeSet<std::uint64_t> eventful_;  // events in which a process published a fact
   std::vector<Point> points_;
 };
 
 std::size_t holds_in(const AddedFaults& faults) {
-  return static_cast<std::size_t>(std::ranges::count_if(faults, &AddedFault::is_hold));
+  return static_cast<std::size_t>(algo::count_if(faults, &AddedFault::is_hold));
 }
 
 }  // namespace

@@ -2,16 +2,18 @@
 // and the evidence of its violation refer to: their steps, their requests, and the actions of their
 // hosts at their times. It selects nothing else, so it cannot contradict the cause.
 #include <algorithm>
-#include <set>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/records/citations.hpp"
 #include "model/records/value_trace.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
-#include "sim/explore/explain/recording.hpp"
+#include "sim/explore/explain/accounts.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/cited.hpp"
+#include "sim/rerun/recording.hpp"
 #include "sim/run/causes/stall/stall.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
@@ -25,7 +27,7 @@ constexpr std::size_t kHopsBack = 3;
 
 template <class T>
 bool is_among(const std::vector<T>& all, const T& one) {
-  return std::ranges::find(all, one) != all.end();
+  return algo::find(all, one) != all.end();
 }
 
 constexpr auto kRequestOf = [](const auto& fact) -> std::optional<RequestId> {
@@ -89,9 +91,8 @@ class Builder {
     if (has_killed_process || (is_of_protocol && failure_.event < run_.record.events))
       add_messages_before(failure_.event - (has_killed_process ? 1 : 0));
 
-    std::ranges::stable_sort(out_.links, {}, [](const Explanation::Link& each) {
-      return std::pair(each.at, each.event);
-    });
+    algo::stable_sort(out_.links, {},
+                      [](const Explanation::Link& each) { return std::pair(each.at, each.event); });
     out_.links.push_back(
         {failure_.at, failure_.event, "violation", "the run fails: " + failure_.name});
     return std::move(out_);
@@ -144,7 +145,7 @@ class Builder {
 
   // If an event repeats, such as the retry of a write, only the first one is listed.
   void add_requests() {
-    std::set<std::pair<RequestId, std::string>> said;
+    TreeSet<std::pair<RequestId, std::string>> said;
     for (const Recording::Noted& noted : run_.log->facts()) {
       const auto request = std::visit(kRequestOf, noted.fact);
       if (request && requests_.contains(*request) && said.emplace(*request, told(noted)).second)
@@ -155,11 +156,11 @@ class Builder {
   // Adds the path of the write that the cause follows through an external system.
   void add_values() {
     using Seen = ValueEvent::Kind;
-    const auto write = std::ranges::find_if(cause_.links, [](const CauseLink& each) {
+    const auto write = algo::find_if(cause_.links, [](const CauseLink& each) {
       return std::holds_alternative<how::Write>(each.kind) && each.request;
     });
     if (write == cause_.links.end()) return;
-    std::set<std::tuple<Seen, Address, Address>> said;
+    TreeSet<std::tuple<Seen, Address, Address>> said;
     for (const ValueEvent& each : run_.record.values->events) {
       if (each.write != write->request->id || !each.is_certain || each.kind == Seen::sent ||
           !said.emplace(each.kind, each.host, each.peer).second)
@@ -192,15 +193,15 @@ class Builder {
   }
 
   [[nodiscard]] bool has_fault_at(MonotonicTime at) const {
-    return std::ranges::any_of(out_.links, [at](const Explanation::Link& each) {
+    return algo::any_of(out_.links, [at](const Explanation::Link& each) {
       return each.at == at && each.kind == "fault";
     });
   }
 
   void add_evidence(const Violation& violation) {
     std::vector<const EvidenceItem*> items = violation.evidence.printed(cited_lines(violation));
-    std::erase_if(items,
-                  [](const auto* each) { return each->kind == EvidenceItem::Kind::operation; });
+    algo::erase_if(items,
+                   [](const auto* each) { return each->kind == EvidenceItem::Kind::operation; });
     out_.omitted = items.size() - std::min(items.size(), kEvidenceMax);
     for (std::size_t i = out_.omitted; i < items.size(); ++i)
       add(items[i]->time.empty() ? failure_.at : items[i]->at, "evidence", items[i]->text);
@@ -233,8 +234,7 @@ class Builder {
       while (event != 0 &&
              (run_.events[event - 1].host != host || run_.events[event - 1].kind == EventKind::io))
         --event;
-      const auto message =
-          std::ranges::find(all.messages, event, &RunEvents::Message::arrive_event);
+      const auto message = algo::find(all.messages, event, &RunEvents::Message::arrive_event);
       if (event == 0 || message == all.messages.end()) return;
       add({message->sent, message->send_event, "message", told(all, *message)});
       event = message->send_event;
@@ -244,9 +244,9 @@ class Builder {
   const Recording& run_;
   const Explanation::Failure& failure_;
   const FailureCause& cause_;
-  std::set<RequestId> requests_;
-  std::set<PartitionId> partitions_;
-  std::set<std::pair<MonotonicTime, std::string>> seen_;
+  TreeSet<RequestId> requests_;
+  TreeSet<PartitionId> partitions_;
+  TreeSet<std::pair<MonotonicTime, std::string>> seen_;
   Explanation::Chain out_{.summary = cause_text(cause_), .cause = cause_};
 };
 
@@ -257,12 +257,12 @@ std::vector<const Operation*> operations_in(const RunRecord& record,
                                             const Explanation::Failure& failure, std::size_t most) {
   std::vector<RequestId> cited;
   std::vector<RequestId> headline;
-  const auto violation = std::ranges::find(record.violations, failure.name, &Violation::invariant);
+  const auto violation = algo::find(record.violations, failure.name, &Violation::invariant);
   if (violation != record.violations.end()) {
     cited = cited_requests(*violation);
     headline = citations_of(*violation, 0).requests;
   }
-  const auto step = std::ranges::find_if(record.diagnoses, [&](const Diagnosis& each) {
+  const auto step = algo::find_if(record.diagnoses, [&](const Diagnosis& each) {
     return each.code == unmet::kStepResult.code && failure.name == "expect-" + each.field("cause");
   });
   std::vector<const Operation*> out;

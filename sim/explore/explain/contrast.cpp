@@ -1,10 +1,12 @@
 // A run and its twin side by side: where they part, each step, and the operations that went wrong.
 #include <algorithm>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
-#include "sim/explore/explain/recording.hpp"
+#include "model/tree_map.hpp"
+#include "sim/explore/explain/accounts.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/rerun/recording.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim::explaining {
@@ -54,7 +56,7 @@ bool is_same_request(const Operation& a, const Operation& b) {
 }
 
 std::optional<Pair> first_answer_apart(const Twins& runs) {
-  std::map<RequestId, const Operation*> theirs;
+  TreeMap<RequestId, const Operation*> theirs;
   for (const Operation& each : runs.twin.record.history) theirs[each.id] = &each;
   for (const Operation& ours : runs.original.record.history) {
     const Operation* const other = theirs[ours.id];
@@ -85,7 +87,7 @@ Pair step_pair(const Transition& ours, const Recording& twin, const Labels& with
   Pair out{.title = ours.label,
            .original = {to_seconds_text(ours.at) + " " + ours.what},
            .twin = {"never fires"}};
-  const auto theirs = std::ranges::find(twin.record.transitions, ours.label, &Transition::label);
+  const auto theirs = algo::find(twin.record.transitions, ours.label, &Transition::label);
   if (theirs == twin.record.transitions.end()) return out;
   out.twin = {to_seconds_text(theirs->at) + " " + theirs->what};
   if (has(twin.summary.pinned, ours.label)) out.twin.front() += " (at its original time)";
@@ -112,10 +114,10 @@ Lines fate_of(const Recording& run, const Operation& operation) {
   std::vector<NodeId> last;
   RequestId successor;
   const auto holds_it = [&operation](const CausalLog::Copy& copy) {
-    return !copy.erased && std::ranges::count(copy.writes, operation.id) != 0;
+    return !copy.erased && algo::count(copy.writes, operation.id) != 0;
   };
   for (const auto& [node, copies] : run.log->copies(operation.key)) {
-    if (std::ranges::none_of(copies, holds_it)) continue;
+    if (algo::none_of(copies, holds_it)) continue;
     ever.push_back(node);
     if (holds_it(copies.back())) last.push_back(node);
     for (const RequestId id : copies.back().writes) {

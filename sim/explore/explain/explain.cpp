@@ -2,15 +2,16 @@
 
 #include <algorithm>
 #include <functional>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/budget.hpp"
 #include "sim/explore/explain/lab.hpp"
-#include "sim/explore/explain/recording.hpp"
-#include "sim/explore/explain/searches.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/rerun/recording.hpp"
+#include "sim/rerun/searches.hpp"
 #include "sim/run/timeline/step_words.hpp"
 #include "sim/system/reads/readability.hpp"
 
@@ -147,7 +148,7 @@ class Inquiry {
     for (const Step& step : schedule_.timeline) late.push_back(step.label);
     late = except(late, fired_by(failure.at, late, lab_.original()));
     // Without its end, an early fault would be another fault.
-    std::erase_if(late, [this, all = late](const std::string& label) {
+    algo::erase_if(late, [this, all = late](const std::string& label) {
       const auto step = fired_.find(label);
       return step != fired_.end() && !except(step->second.cures, all).empty();
     });
@@ -187,7 +188,7 @@ class Inquiry {
     const Labels found = is_builtin || causes.empty() ? Labels() : causes.front();
     for (Labels& each :
          early == suspects ? std::vector<Labels>() : causes_among(suspects, fails, stops, found)) {
-      if (causes.size() == kCausesMax || std::ranges::count(causes, each) != 0) continue;
+      if (causes.size() == kCausesMax || algo::count(causes, each) != 0) continue;
       // `rejoin run` makes no reruns of an external system, with which these would have to agree.
       if (!is_builtin && except(each, early).empty()) early_causes_.push_back(each);
       causes.push_back(std::move(each));
@@ -223,7 +224,7 @@ class Inquiry {
     for (const std::string& fault : examined) singles.push_back({.without = alone(fault)});
     (void)lab_.outcomes(singles);
     if (is_interrupted()) return out_.causes.clear();
-    std::erase_if(examined, [&](const std::string& fault) { return !lab_.knows(alone(fault)); });
+    algo::erase_if(examined, [&](const std::string& fault) { return !lab_.knows(alone(fault)); });
     if (!except(out_.causes.front(), examined).empty() || (examined.empty() && !faults_.empty())) {
       note_lack_of_time(suffice(out_.causes.front()));
       return out_.causes.clear();
@@ -248,8 +249,8 @@ class Inquiry {
         fault.at = fired->second.at;
         fault.what = fired->second.what;
       }
-      if (std::ranges::any_of(out_.causes,
-                              [&step](const Labels& cause) { return has(cause, step.label); })) {
+      if (algo::any_of(out_.causes,
+                       [&step](const Labels& cause) { return has(cause, step.label); })) {
         causing_.push_back(step.label);
         fault.need = fault.without.result == Result::fails ? Explanation::Need::redundant
                                                            : Explanation::Need::necessary;
@@ -303,9 +304,9 @@ class Inquiry {
 
   // Luck can come back after it has run out, so bisection alone would miss the last chance. These
   // points come first: evenly spread, just before the causes, and ever closer to the failure.
-  [[nodiscard]] std::set<std::uint64_t> first_points(std::uint64_t end) const {
+  [[nodiscard]] TreeSet<std::uint64_t> first_points(std::uint64_t end) const {
     constexpr std::size_t kPointsMax = 12;
-    std::set<std::uint64_t> out{0, end / 4, end / 2, end / 4 * 3, end};
+    TreeSet<std::uint64_t> out{0, end / 4, end / 2, end / 4 * 3, end};
     for (const std::uint64_t back : {4U, 64U}) out.insert(end - std::min(end, back));
     for (auto fault = causing_.rbegin(); fault != causing_.rend() && out.size() < kPointsMax;
          ++fault) {
@@ -359,8 +360,8 @@ class Inquiry {
     for (const Step& step : schedule_.timeline) {
       if (!only_looks(step) && fired_.contains(step.label)) steps.push_back(step.label);
     }
-    std::ranges::stable_sort(steps, {},
-                             [this](const std::string& label) { return fired_.at(label).event; });
+    algo::stable_sort(steps, {},
+                      [this](const std::string& label) { return fired_.at(label).event; });
     const auto with_first = [&](std::uint64_t count) {
       return lab_.without({steps.begin() + static_cast<std::ptrdiff_t>(count), steps.end()});
     };
@@ -382,13 +383,13 @@ class Inquiry {
   Lab& lab_;
   Explanation& out_;
   const Labels faults_;
-  const std::map<std::string, Fired>& fired_;
+  const TreeMap<std::string, Fired>& fired_;
   std::optional<MonotonicTime> symptom_;  // none if the run left no record
   Labels left_out_;                       // the steps after the failure, if the reruns lack them
   std::vector<Labels> early_causes_;
   Labels causing_;  // the faults of all causes
-  std::map<std::uint64_t, Explanation::Point> points_;
-  std::map<std::uint64_t, Variant> lucky_;  // by event: a weather that passes from there
+  TreeMap<std::uint64_t, Explanation::Point> points_;
+  TreeMap<std::uint64_t, Variant> lucky_;  // by event: a weather that passes from there
 };
 
 }  // namespace

@@ -18,7 +18,7 @@
 
 #include "model/explanation.hpp"
 #include "model/schedule.hpp"
-#include "sim/explore/explain/variant.hpp"
+#include "sim/rerun/variant.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::sim {
@@ -56,17 +56,5 @@ struct NotExplained {
 // A run that does not fail has an explanation too, with no `failure`.
 [[nodiscard]] tl::expected<Explanation, NotExplained> explain_failure(
     const Schedule& schedule, const ExplainOptions& options);
-
-// Whether many replays of the run take only a moment.
-[[nodiscard]] bool is_cheap_to_replay(const Schedule& schedule, const RunRecord& record);
-
-// Fills in `cause_details`, with runs in this process. The options are
-// those of the recorded run, and `finish` is what was done to its record afterwards.
-void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& record,
-                const explaining::Finisher& finish = {});
-
-// Returns the cause of one violation in the record, with at most one replay and no reruns.
-[[nodiscard]] FailureCause observed_cause(const Schedule& schedule, const RunOptions& given,
-                                          const RunRecord& record, const Violation& violation);
 
 }  // namespace rejoin::sim

@@ -4,13 +4,15 @@
 
 #include "model/check.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/budget.hpp"
-#include "sim/explore/checked_run.hpp"
-#include "sim/explore/explain/recording.hpp"
-#include "sim/explore/explain/searches.hpp"
+#include "sim/explore/explain/accounts.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/rerun/checked_run.hpp"
+#include "sim/rerun/recording.hpp"
+#include "sim/rerun/searches.hpp"
 #include "sim/run/causes/values/value_tracer.hpp"
 #include "sim/system/long_run.hpp"
 #include "sim/system/reads/copy_probe.hpp"
@@ -253,13 +255,13 @@ bool Lab::repeats() {
   return stopped_ || (again.digest == original_.digest && again.find(failure_.name) != nullptr);
 }
 
-std::set<std::string> Lab::key_of(const Labels& steps) const {
+TreeSet<std::string> Lab::key_of(const Labels& steps) const {
   const Labels early = except(steps, left_out_);
   return {early.begin(), early.end()};
 }
 
 std::optional<Explanation::Outcome> Lab::recall(const Labels& steps) const {
-  const std::set<std::string> key = key_of(steps);
+  const TreeSet<std::string> key = key_of(steps);
   if (key.empty()) return outcome_of(original_, original_, failure_.name);
   const auto found = known_.find(key);
   return found == known_.end() ? std::nullopt : std::optional(found->second);

@@ -7,17 +7,16 @@
 // 3. One more worker keeps the recording of the original run, and answers all questions about it.
 #pragma once
 
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/explain/explain.hpp"
-#include "sim/explore/explain/variant.hpp"
 #include "sim/explore/time_limit.hpp"
 #include "sim/explore/values/moments.hpp"
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/variant.hpp"
+#include "sim/rerun/workers.hpp"
 
 namespace rejoin::sim::explaining {
 
@@ -69,7 +68,7 @@ class Lab {
   class Bench;
   [[nodiscard]] static Work work_on(const Schedule& schedule, const ExplainOptions& options);
   [[nodiscard]] std::optional<Explanation::Outcome> recall(const Labels& steps) const;
-  [[nodiscard]] std::set<std::string> key_of(const Labels& steps) const;
+  [[nodiscard]] TreeSet<std::string> key_of(const Labels& steps) const;
   [[nodiscard]] bool must_stop(bool needs_run);
   // `take` gets the position of each task and its reply, in any order.
   void ask(const std::vector<Task>& tasks, const std::function<void(std::size_t, Reply)>& take);
@@ -85,7 +84,7 @@ class Lab {
   Summary original_;
   Explanation::Failure failure_;
   std::uint64_t survives_ = 0;  // so many events, of a run that crashes; 0: it does not
-  std::map<std::set<std::string>, Explanation::Outcome> known_;  // by the steps that are removed
+  TreeMap<TreeSet<std::string>, Explanation::Outcome> known_;  // by the steps that are removed
   Labels left_out_;
   std::string doing_ = "running the scenario";
   std::uint64_t runs_ = 0;

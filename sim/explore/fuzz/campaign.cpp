@@ -1,9 +1,9 @@
 #include "sim/explore/fuzz/campaign.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/guide.hpp"
 #include "sim/scenario/parse/tree.hpp"
 
@@ -75,8 +75,8 @@ class RunPlanner {
   std::uint64_t first_;
   std::uint64_t last_;
   Guide guide_;
-  std::map<std::uint64_t, Block> blocks_;
-  std::map<std::uint64_t, CoverageGuide::Plan> plans_;  // of the runs under way
+  TreeMap<std::uint64_t, Block> blocks_;
+  TreeMap<std::uint64_t, CoverageGuide::Plan> plans_;  // of the runs under way
 };
 
 }  // namespace
@@ -93,7 +93,7 @@ CampaignEnd run_campaign(const SeedRange& seeds, Workers& workers, CampaignListe
   RunPlanner planner(seeds, guide);
   std::uint64_t tell = 0;
   const std::uint64_t last = seeds.last - seeds.first;
-  std::map<std::uint64_t, Trial> early;
+  TreeMap<std::uint64_t, Trial> early;
   auto ticked = std::chrono::steady_clock::now();
   for (;;) {
     // Two for each worker: one to run and one to go on with.

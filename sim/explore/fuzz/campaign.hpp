@@ -18,17 +18,10 @@
 #include <utility>
 
 #include "sim/explore/trial.hpp"
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/selection.hpp"
+#include "sim/rerun/workers.hpp"
 
 namespace rejoin::sim {
-
-// Inclusive at both ends.
-struct SeedRange {
-  std::uint64_t first = 1;
-  std::uint64_t last = 1;
-  // 0 for what would be 2^64.
-  [[nodiscard]] std::uint64_t count() const { return last - first + 1; }
-};
 
 // Guided search begins anew after so many runs, counted from the first of the range.
 inline constexpr std::uint64_t kGuideBlock = 1'000;

@@ -7,14 +7,15 @@
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/printable.hpp"
 #include "model/release.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "model/utf8.hpp"
 #include "sim/explore/fuzz/beside.hpp"
 #include "sim/explore/fuzz/found.hpp"
@@ -68,7 +69,7 @@ std::string dumped(const Json& json) {
 // The lines of a timeline's step end before the next one begins: a comment goes behind the line
 // that names it.
 std::string with_notes(const std::string& yaml, const std::vector<StepNote>& notes) {
-  std::map<std::string, std::string> what;
+  TreeMap<std::string, std::string> what;
   for (const StepNote& note : notes) what[note.label] = note.what;
   std::istringstream in(yaml);
   std::string out;
@@ -176,7 +177,7 @@ std::vector<Findings::Saved> Findings::saved_in(const std::string& folder) {
     const std::string found = is_slug(name) ? found_in(os::read_or_empty(file)).slug : "";
     out.push_back({.slug = is_slug(found) ? found : name, .file = file});
   }
-  std::ranges::sort(out, {}, [](const Saved& each) { return std::tie(each.slug, each.file); });
+  algo::stable_sort(out, {}, [](const Saved& each) { return std::tie(each.slug, each.file); });
   return out;
 }
 
@@ -257,7 +258,7 @@ tl::expected<Journal, std::string> Journal::open(const std::string& folder) {
 // as closing it would give the lock back.
 void Journal::read_unfinished() {
   constexpr std::size_t kAtOnce = 64 * 1024;
-  std::map<std::pair<std::string, std::uint64_t>, std::string> open;  // the campaign that began it
+  TreeMap<std::pair<std::string, std::uint64_t>, std::string> open;  // the campaign that began it
   const auto take = [&open](const std::string& line) {
     // The last line may be half a line: whoever wrote it was killed.
     const Json entry = Json::parse(line, nullptr, false);
@@ -273,7 +274,7 @@ void Journal::read_unfinished() {
     } else if (entry.contains("end") && entry["end"].is_number_unsigned()) {
       open.erase({scenario, entry["end"].get<std::uint64_t>()});
     } else if (entry.contains("closed")) {
-      std::erase_if(open, [&](const auto& begun) {
+      algo::erase_if(open, [&](const auto& begun) {
         return begun.first.first == scenario && begun.second == campaign;
       });
     }

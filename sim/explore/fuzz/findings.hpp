@@ -21,17 +21,17 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
 #include "model/schedule.hpp"
-#include "sim/explore/signature.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/os/descriptor.hpp"
 #include "sim/os/file.hpp"
+#include "sim/rerun/signature.hpp"
 
 namespace rejoin::sim {
 
@@ -104,7 +104,7 @@ class Findings {
  private:
   explicit Findings(std::string folder) : folder_(std::move(folder)) {}
   std::string folder_;
-  std::map<Signature, std::string> assigned_;
+  TreeMap<Signature, std::string> assigned_;
 };
 
 // The journal: which seeds were begun and which ended, so that a campaign that was killed can say

@@ -13,8 +13,8 @@
 #include <string>
 
 #include "model/campaign_record.hpp"
-#include "sim/explore/signature.hpp"
 #include "sim/os/code_witness.hpp"
+#include "sim/rerun/signature.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {

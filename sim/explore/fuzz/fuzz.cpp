@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/input_error.hpp"
 #include "model/system.hpp"
 #include "sim/explore/fuzz/checkup/checkup.hpp"
@@ -65,8 +66,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     if (const FeatureSpace* const features = scenario_.features()) {
       FeatureCoverage& coverage = result_.record.features;
       coverage.untried = features->pair_names();
-      std::erase_if(coverage.untried,
-                    [&coverage](const std::string& pair) { return coverage.pairs.contains(pair); });
+      algo::erase_if(coverage.untried, [&coverage](const std::string& pair) {
+        return coverage.pairs.contains(pair);
+      });
     }
     // The faults of a checkup are those that the nemesis tolerates.
     result_.record.is_nemesis_idle = has_nemesis_ && tally_.ran != 0 && tally_.drawn_faults == 0 &&
@@ -116,8 +118,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   // A failure must not be lost because an earlier seed was too slow for the time limit.
   void on_cut_off(const std::vector<Trial>& behind) override {
     const auto has_findings = [](const Trial& each) { return !each.findings().empty(); };
-    if (result_.record.stopped != kTimeLimitReached || std::ranges::none_of(behind, has_findings))
-      return;
+    if (result_.record.stopped != kTimeLimitReached || algo::none_of(behind, has_findings)) return;
     for (const Trial& trial : behind) {
       result_.record.skipped = trial.seed - options_.seeds.first - tally_.ran;
       if (!on_trial(trial)) break;
@@ -220,15 +221,14 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   // A search with a setup error never passes, but the error must not hide a failure.
   void throw_setup_error(const SeedTally& all) {
-    const auto error = std::ranges::find_if(
-        all.warning_codes, [](const auto& each) { return each.second == kSetupFailed; });
+    const auto error = algo::find_if(all.warning_codes,
+                                     [](const auto& each) { return each.second == kSetupFailed; });
     const auto fails = [](const Saved& saved) {
       return saved.report.outcome != ReplayedFailure::Outcome::mended &&
              saved.report.outcome != ReplayedFailure::Outcome::unknown;
     };
-    if (error == all.warning_codes.end() ||
-        !std::ranges::all_of(groups_, is_unknown, &Group::signature) ||
-        std::ranges::any_of(saved_.replayed(), fails))
+    if (error == all.warning_codes.end() || !algo::all_of(groups_, is_unknown, &Group::signature) ||
+        algo::any_of(saved_.replayed(), fails))
       return;
     throw InputError(options_.file + ": " + all.warnings.at(error->first));
   }
@@ -355,7 +355,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   // A new group is saved at once. `incident` is empty if the trial is that of a seed.
   Group& group_of(const Signature& signature, const Trial& trial, const std::string& incident) {
-    const auto known = std::ranges::find(groups_, signature, &Group::signature);
+    const auto known = algo::find(groups_, signature, &Group::signature);
     if (known != groups_.end()) return *known;
     const os::Descriptor lock = findings_.lock();
     Group group{.signature = signature,

@@ -12,12 +12,12 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "model/campaign_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/campaign/chunk.hpp"
 #include "sim/explore/fuzz/campaign.hpp"
 #include "sim/explore/fuzz/findings.hpp"
@@ -29,14 +29,14 @@ namespace rejoin::sim {
 struct FuzzProgress {
   std::string doing;  // `checkup`, `seeds`, `shrinking no-stale-read`
   std::uint64_t done = 0;
-  std::uint64_t all = 0;                               // 0: unknown
-  double seconds = 0;                                  // since that began
-  double seconds_max = 0;                              // then it ends; 0: no bound
-  std::uint64_t behind = 0;                            // ways of failing that wait for their turn
-  std::map<std::string, std::uint64_t> failures = {};  // by what broke
-  std::uint64_t failed = 0;                            // seeds
-  std::string unit = "run";                            // that `done` counts
-  std::optional<std::uint64_t> awaited_seed{};         // beyond the time limit, because it may hang
+  std::uint64_t all = 0;                              // 0: unknown
+  double seconds = 0;                                 // since that began
+  double seconds_max = 0;                             // then it ends; 0: no bound
+  std::uint64_t behind = 0;                           // ways of failing that wait for their turn
+  TreeMap<std::string, std::uint64_t> failures = {};  // by what broke
+  std::uint64_t failed = 0;                           // seeds
+  std::string unit = "run";                           // that `done` counts
+  std::optional<std::uint64_t> awaited_seed{};        // beyond the time limit, because it may hang
 };
 
 struct FuzzOptions {

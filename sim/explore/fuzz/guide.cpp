@@ -4,8 +4,10 @@
 #include <bit>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 
 namespace rejoin::sim {
@@ -131,7 +133,7 @@ CoverageGuide::Plan CoverageGuide::branch(const Run& parent) {
   }
   const MonotonicTime from(std::chrono::milliseconds(leads.first_seen_ms[rarest] + 1));
   Variation child = parent.variation;
-  std::erase_if(child.aims, [from](const StrikeAim& each) { return each.at >= from; });
+  algo::erase_if(child.aims, [from](const StrikeAim& each) { return each.at >= from; });
   child.redraws.push_back({.from = from, .salt = roll(), .partly = below(roll(), 4) == 0});
   return {.variation = encode(child), .mutation = "branched"};
 }
@@ -142,12 +144,12 @@ CoverageGuide::Plan CoverageGuide::aim(Run& parent) {
   parent.leads.aims.pop_back();
   Variation child = parent.variation;
   // What later aims were meant for no longer happens.
-  std::erase_if(child.aims, [&next](const StrikeAim& each) { return each.at >= next.at; });
+  algo::erase_if(child.aims, [&next](const StrikeAim& each) { return each.at >= next.at; });
   child.aims.push_back(next);
   return {.variation = encode(child), .mutation = "aimed"};
 }
 
-void count_phases(NodePhases phases, std::map<std::string, std::uint64_t>& sums) {
+void count_phases(NodePhases phases, TreeMap<std::string, std::uint64_t>& sums) {
   static const std::vector<std::string> names(kNodePhaseNames.begin(), kNodePhaseNames.end());
   for (; phases != 0; phases &= phases - 1) {
     ++sums[names[static_cast<std::size_t>(std::countr_zero(phases))]];

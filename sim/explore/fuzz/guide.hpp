@@ -11,10 +11,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/trial.hpp"
 
 namespace rejoin::sim {
@@ -59,13 +59,13 @@ class CoverageGuide {
   std::uint64_t rolls_ = 0;
   std::uint64_t own_runs_ = 0;  // that were no mutants, and their events
   std::uint64_t own_events_ = 0;
-  std::map<std::uint64_t, Run> waiting_;  // told and not learned, by number in the block
+  TreeMap<std::uint64_t, Run> waiting_;   // told and not learned, by number in the block
   std::vector<std::uint32_t> runs_with_;  // by feature
   std::vector<Run> corpus_;
 };
 
 // Adds one to the name of each of these phases.
-void count_phases(NodePhases phases, std::map<std::string, std::uint64_t>& sums);
+void count_phases(NodePhases phases, TreeMap<std::string, std::uint64_t>& sums);
 
 // Adds the run to `struck_in`, `phases_entered` and `mutations`, as CampaignRecord has them.
 template <class Sums>

@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "reports/statistics.hpp"
+#include "model/algo.hpp"
+#include "reports/measured/statistics.hpp"
 #include "sim/explore/fuzz/campaign.hpp"
-#include "sim/explore/workers.hpp"
 #include "sim/os/subprocess.hpp"
+#include "sim/rerun/workers.hpp"
 
 namespace rejoin::sim {
 
@@ -17,8 +18,7 @@ constexpr double kDoubt = 0.01;
 }  // namespace
 
 std::size_t Hunted::found() const {
-  return seeds.size() -
-         static_cast<std::size_t>(std::count(seeds.begin(), seeds.end(), std::nullopt));
+  return seeds.size() - static_cast<std::size_t>(algo::count(seeds, std::nullopt));
 }
 
 std::optional<std::uint64_t> Hunted::percentile(unsigned percent) const {

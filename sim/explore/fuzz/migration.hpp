@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/explore/signature.hpp"
+#include "sim/rerun/signature.hpp"
 
 namespace rejoin::sim {
 

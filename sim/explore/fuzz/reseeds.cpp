@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/listing.hpp"
@@ -39,11 +40,11 @@ void count(Trial trial, const Wanted& wanted, FixCheck& out) {
     return wanted.slug.empty() ? each.what == wanted.what : is_saved_as(each, wanted.slug);
   };
   const auto is_expected = [&wanted](const Signature& each) {
-    return std::ranges::count(wanted.expected, each.what) != 0;
+    return algo::count(wanted.expected, each.what) != 0;
   };
-  if (std::ranges::any_of(trial.findings(), is_it)) {
+  if (algo::any_of(trial.findings(), is_it)) {
     if (out.failed_now++ == 0) out.first_failure = std::move(trial);
-  } else if (!std::ranges::all_of(trial.signatures, is_expected)) {
+  } else if (!algo::all_of(trial.signatures, is_expected)) {
     if (out.failed_otherwise++ == 0) out.other_seed = trial.seed;
     out.is_same_check_broken = out.is_same_check_broken || trial.breaks(wanted.what);
   } else if (trial.verdict == Verdict::unknown || trial.reason == kSetupFailed ||
@@ -104,7 +105,7 @@ std::uint32_t affordable_runs(const Signature& signature, std::uint64_t events,
 bool ends_with_found(const std::string& yaml) {
   const std::size_t found = yaml.rfind("\nfound:\n");
   if (found == std::string::npos || !yaml.ends_with('\n')) return false;
-  return std::ranges::all_of(split_at(yaml.substr(found + 1), "\n"), [](const std::string& line) {
+  return algo::all_of(split_at(yaml.substr(found + 1), "\n"), [](const std::string& line) {
     return line.empty() || line == "found:" || line.starts_with("  ");
   });
 }
@@ -186,7 +187,7 @@ tl::expected<std::optional<Ext4Runs>, std::string> add_ext4_runs(const SavedRun&
 
 bool needs_fix_check(const Scenario& saved, const std::vector<std::string>& violated) {
   const Found found = found_of(saved);
-  return reseeds::has_reseeded_runs(found) && std::ranges::count(violated, found.broke) == 0;
+  return reseeds::has_reseeded_runs(found) && algo::count(violated, found.broke) == 0;
 }
 
 std::optional<FixCheck> check_fix(Workers& workers, const Scenario& saved, const Schedule& schedule,

@@ -1,10 +1,11 @@
 #include "sim/explore/fuzz/saved_failures.hpp"
 
-#include <algorithm>
 #include <filesystem>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
@@ -141,7 +142,7 @@ void SavedFailures::run(const Findings::Saved& saved, const Loaded& loaded, Work
     out.report.slug.replace(0, found.slug.size(), to_slug(*own));
   // The file may also break an invariant that is no longer checked, for example. But a run that
   // was cut short must not pass for one that shows a fix.
-  const auto other = std::ranges::find_if(trial.signatures, [&](const Signature& each) {
+  const auto other = algo::find_if(trial.signatures, [&](const Signature& each) {
     return !loaded.has_origin || each.what == "step-never-fired" || each.what == "unbounded" ||
            each.what == "hang" || waits_for_program(each) ||
            settings_.mismatch(each, schedule, loaded.as_found).empty();
@@ -188,7 +189,7 @@ std::string SavedFailures::place(const Signature& signature) {
   }
   // Read again, because another campaign may have saved a file in the meantime.
   std::string name = slug;
-  std::set<std::string> of_namesakes;
+  TreeSet<std::string> of_namesakes;
   for (const Findings::Saved& each : findings_.saved()) {
     if (without_settings(each.slug) != slug) continue;
     const Loaded loaded = load(each);
@@ -217,7 +218,7 @@ void SavedFailures::place(const Replay& replay) {
 const SavedFailures::Replay* SavedFailures::still_shown(const Signature& signature) const {
   if (const auto newer = saved_meanwhile_.find(signature); newer != saved_meanwhile_.end())
     return newer->second.shows == signature ? &newer->second : nullptr;
-  const auto found = std::ranges::find_if(replayed_, [&](const Replay& each) {
+  const auto found = algo::find_if(replayed_, [&](const Replay& each) {
     return each.shows == signature &&
            folder_of_saved(each.report.file) == findings_.folder_of(signature);
   });

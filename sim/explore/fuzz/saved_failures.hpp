@@ -10,13 +10,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "model/campaign_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/fuzz/settings.hpp"
 
@@ -72,8 +71,8 @@ class SavedFailures {
   const Vocabulary& vocabulary_;
   SearchSettings settings_;
   std::vector<Replay> replayed_;
-  std::map<Signature, Replay> saved_meanwhile_;
-  std::set<std::string> known_texts_;  // of the files that this campaign has run or saved
+  TreeMap<Signature, Replay> saved_meanwhile_;
+  TreeSet<std::string> known_texts_;  // of the files that this campaign has run or saved
   std::vector<SkippedFailure> skipped_;
   std::vector<std::string> warnings_;
 };

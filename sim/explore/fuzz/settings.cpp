@@ -2,13 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <initializer_list>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -26,13 +27,13 @@ namespace rejoin::sim {
 namespace settings {
 namespace {
 
-using Values = std::map<std::string, std::string>;
+using Values = TreeMap<std::string, std::string>;
 
 constexpr const char* kSystem = "cluster.system";
 
 // Whether the path is one of these, or lies below one.
 bool is_below(std::string_view path, std::initializer_list<std::string_view> sections) {
-  return std::ranges::any_of(sections, [path](std::string_view each) {
+  return algo::any_of(sections, [path](std::string_view each) {
     return path.starts_with(each) && (path.size() == each.size() || path[each.size()] == '.');
   });
 }
@@ -82,7 +83,7 @@ Values values_of(const Schedule& schedule) {
   }
   for (const auto& [name, value] : system.settings) out[below_system + ".settings." + name] = value;
   add_leaves(kSystem, write_form(kRequestsForm, system.requests), out);
-  std::set<std::string> mechanisms;
+  TreeSet<std::string> mechanisms;
   for (const auto& mechanism : schedule.node.sync.mechanisms) {
     mechanisms.insert(mechanism.name);
     add_params("sync." + mechanism.name, mechanism.params, Mechanisms::find(mechanism.name)->params,
@@ -133,7 +134,7 @@ bool may_be_shrunk(const std::string& path, const std::string& value, const Sche
   if (is_below(path, {kSystem, "cluster.roles", "cluster.setup", "sync", "check", "profile"}))
     return false;
   if (is_below(path, {"cluster.nodes", "cluster.initial-members"})) return true;
-  const auto field = std::ranges::find(fields(), path, path_of);
+  const auto field = algo::find(fields(), path, path_of);
   if (field == fields().end()) return true;  // latencies, links and sites
   const Schedule defaults = profile_defaults(schedule.profile);
   return !field->is(Field::kNeverReset) && value == rejoin::to_text(field->get(defaults, *field));
@@ -206,8 +207,8 @@ void SearchSettings::read_checkup() const {
 
 bool SearchSettings::checkup_has(const std::string& path, const std::string& value) const {
   read_checkup();
-  return std::ranges::any_of(
-      *incidents_, [&](const Values& each) { return settings::value_at(each, path) == value; });
+  return algo::any_of(*incidents_,
+                      [&](const Values& each) { return settings::value_at(each, path) == value; });
 }
 
 // A drawn value can also change the defaults of other settings, as a detector does for its
@@ -220,19 +221,19 @@ bool SearchSettings::is_drawn(const std::string& path) const {
     for (const Schedule& each : features_->examples())
       examples_.push_back(settings::values_of(each));
   }
-  return std::ranges::any_of(examples_, [&](const Values& each) {
+  return algo::any_of(examples_, [&](const Values& each) {
     return settings::value_at(each, path) != settings::value_at(variants_.front(), path);
   });
 }
 
 // What a mechanism promises depends on the timeline too, so the saved schedule decides that.
 bool SearchSettings::is_checked(const std::string& invariant, const Schedule& saved) const {
-  if (checked_.contains(invariant) || std::ranges::count(saved.check, invariant) == 0) return true;
+  if (checked_.contains(invariant) || algo::count(saved.check, invariant) == 0) return true;
   read_checkup();
   if (checked_in_incidents_.contains(invariant)) return true;
   Schedule unlisted = saved;
   std::erase(unlisted.check, invariant);
-  return std::ranges::count(invariants_to_check(unlisted), invariant) != 0;
+  return algo::count(invariants_to_check(unlisted), invariant) != 0;
 }
 
 std::string SearchSettings::mismatch(const Signature& failure, const Schedule& saved,
@@ -256,7 +257,7 @@ std::string SearchSettings::mismatch(const Signature& failure, const Schedule& s
     if (!as_found && settings::may_be_shrunk(path, value, saved)) continue;
     if (is_drawn(path) || settings::is_plain_machine(path, value)) continue;
     if (checkup_has(path, value) || checkup_has(path, was)) continue;
-    std::set<std::string> now;
+    TreeSet<std::string> now;
     for (const Values& variant : variants_) now.insert(shown(settings::value_at(variant, path)));
     return fmt::format("another `{}` ({}, now {})", path, shown(was), fmt::join(now, " or "));
   }

@@ -12,14 +12,13 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "model/schedule.hpp"
-#include "sim/explore/signature.hpp"
+#include "model/tree_map.hpp"
+#include "sim/rerun/signature.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
@@ -38,7 +37,7 @@ class SearchSettings {
   [[nodiscard]] std::string fingerprint() const;
 
  private:
-  using Values = std::map<std::string, std::string>;  // by path: `cluster.nodes`
+  using Values = TreeMap<std::string, std::string>;  // by path: `cluster.nodes`
 
   [[nodiscard]] bool is_drawn(const std::string& path) const;
   void read_checkup() const;
@@ -49,13 +48,13 @@ class SearchSettings {
   // Together they hold each alternative of each pick, and both ends of each range.
   std::function<bool(const std::string& path)> is_of_machine_;
   std::vector<Values> variants_;
-  std::set<std::string> checked_;
+  TreeSet<std::string> checked_;
   const FeatureSpace* features_;          // of the scenario, which outlives this; may be null
   mutable std::vector<Values> examples_;  // of the features, read when they are first needed
   Scenario scenario_;
   // Those of the checkup's incidents, which are also read when they are first needed.
   mutable std::optional<std::vector<Values>> incidents_;
-  mutable std::set<std::string> checked_in_incidents_;
+  mutable TreeSet<std::string> checked_in_incidents_;
 };
 
 }  // namespace rejoin::sim

@@ -1,8 +1,8 @@
 #include "sim/explore/fuzz/tally.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/guide.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/workload_checker.hpp"
@@ -12,11 +12,11 @@ namespace rejoin::sim {
 namespace {
 
 // Adds one for each name that a seed has counted. Both maps have nearly the same names in the same
-// order, so the hint saves the search.
+// order, so few of them have to be looked up.
 void count_seed(const SeedTally::Counts& counts, SeedTally::Counts& seeds) {
   auto at = seeds.begin();
   for (const auto& [name, count] : counts) {
-    if (at == seeds.end() || at->first != name) at = seeds.try_emplace(at, name);
+    if (at == seeds.end() || at->first != name) at = seeds.try_emplace(name).first;
     (at++)->second += count == 0 ? 0U : 1U;
   }
 }
@@ -44,7 +44,7 @@ void sum_into_tally(const Part& part, SeedTally& tally) {
 
 SeedTally::Failure& tallied_failure(SeedTally& tally, const Signature& signature,
                                     const Trial& first) {
-  const auto known = std::ranges::find(tally.failures, signature, &SeedTally::Failure::signature);
+  const auto known = algo::find(tally.failures, signature, &SeedTally::Failure::signature);
   if (known != tally.failures.end()) return *known;
   tally.failures.push_back({.signature = signature, .count = 0, .first = first});
   return tally.failures.back();
@@ -69,13 +69,13 @@ void add_coverage(const Trial& trial, const std::string& run, SeedTally& tally) 
   tally_guidance(trial, tally);
 }
 
-std::set<std::string> main_checks_in(const VerdictScope& scope) {
-  std::set<std::string> out;
+TreeSet<std::string> main_checks_in(const VerdictScope& scope) {
+  TreeSet<std::string> out;
   for (const InvariantSpec& spec : Invariants::all()) {
     if (spec.traits.is_main) out.emplace(spec.name);
   }
   for (const history::Workload& each : history::Workloads::all()) out.emplace(each.invariant);
-  std::erase_if(out, [&scope](const std::string& name) {
+  algo::erase_if(out, [&scope](const std::string& name) {
     return !scope.checked.contains(name) && !scope.listed.contains(name) &&
            !scope.withdrawn.contains(name);
   });
@@ -97,7 +97,7 @@ void SeedTally::add(const Trial& trial) {
 void SeedTally::add_incident(const Trial& trial, const std::string& name) {
   add_coverage(trial, "incident " + name, *this);
   // Incidents share their labels. If a step without effect matters, its incident is vacuous.
-  std::erase_if(scope.requests.outcomes, [](const RequestOutcome& each) {
+  algo::erase_if(scope.requests.outcomes, [](const RequestOutcome& each) {
     return each.kind == RequestKind::step && each.exercised == 0;
   });
 }

@@ -5,18 +5,18 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/campaign_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/trial.hpp"
 
 namespace rejoin::sim {
 
 // Members mean what those of CampaignRecord do.
 struct SeedTally {
-  using Counts = std::map<std::string, std::uint64_t>;
+  using Counts = TreeMap<std::string, std::uint64_t>;
   struct Failure {
     Signature signature;
     std::uint64_t count = 0;  // seeds
@@ -31,18 +31,18 @@ struct SeedTally {
   std::vector<std::uint64_t> failing;
   std::vector<Failure> failures;  // Trial::findings, in the order in which they first showed
   Counts judged;
-  std::map<std::string, std::string> unjudged;
+  TreeMap<std::string, std::string> unjudged;
   Counts injected;
-  std::map<std::string, Counts> injected_in;
+  TreeMap<std::string, Counts> injected_in;
   Counts reached;
   Counts messages_sent;
-  std::map<std::string, Counts> struck_in;
+  TreeMap<std::string, Counts> struck_in;
   Counts phases_entered;
   Counts mutations;
   Counts served;
   Counts missed;
-  std::map<std::string, std::string> warnings;       // the first of each shape, with its seed
-  std::map<std::string, std::string> warning_codes;  // by shape
+  TreeMap<std::string, std::string> warnings;       // the first of each shape, with its seed
+  TreeMap<std::string, std::string> warning_codes;  // by shape
   VerdictScope scope;
   std::uint64_t unknown = 0;
   std::uint64_t first_unknown = 0;

@@ -10,12 +10,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "model/hash.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/trial.hpp"
 
 namespace rejoin::sim {
@@ -66,9 +66,9 @@ class CandidateRuns {
   Workers& workers_;
   const Signature& signature_;
   std::function<bool()> gives_up_;
-  std::map<Hash128, Known> known_;                    // by schedule
-  std::map<std::uint64_t, Result> early_;             // by task, until `result_of` takes them
-  std::map<std::uint64_t, std::uint64_t> under_way_;  // the seed of each task
+  TreeMap<Hash128, Known> known_;                    // by schedule
+  TreeMap<std::uint64_t, Result> early_;             // by task, until `result_of` takes them
+  TreeMap<std::uint64_t, std::uint64_t> under_way_;  // the seed of each task
   std::uint64_t count_ = 0;
   bool is_inexact_ = false;
 };

@@ -1,7 +1,6 @@
 #include "sim/explore/shrink/controls.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/unmet.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/faults/fault.hpp"
@@ -24,7 +23,7 @@ Schedule control_of(const Schedule& schedule, const Signature& failure) {
 }
 
 bool breaks_command(const Trial& candidate, const Trial& original) {
-  return std::ranges::any_of(candidate.signatures, [&original](const Signature& each) {
+  return algo::any_of(candidate.signatures, [&original](const Signature& each) {
     return is_failed_command(each) && !original.shows(each);
   });
 }

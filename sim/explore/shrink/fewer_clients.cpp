@@ -1,8 +1,8 @@
 // Schedules that name fewer clients, or that have no more of them than they need.
 #include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 
 namespace rejoin::sim {
@@ -41,8 +41,8 @@ void for_each_client_as_host(Schedule& schedule, const Visit& visit) {
 }
 
 struct Named {
-  std::set<ClientId> as_hosts;
-  std::set<ClientId> all;
+  TreeSet<ClientId> as_hosts;
+  TreeSet<ClientId> all;
 };
 
 Named named_clients(Schedule schedule) {
@@ -54,7 +54,7 @@ Named named_clients(Schedule schedule) {
 }
 
 // Client-1 to that one are needed.
-std::uint32_t clients_needed(const Schedule& schedule, const std::set<ClientId>& named) {
+std::uint32_t clients_needed(const Schedule& schedule, const TreeSet<ClientId>& named) {
   std::uint32_t out = named.empty() ? 1 : named.rbegin()->value;
   for (const Step& step : schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);

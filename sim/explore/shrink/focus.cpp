@@ -1,9 +1,10 @@
 #include "sim/explore/shrink/focus.hpp"
 
 #include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 
 namespace rejoin::sim {
@@ -11,7 +12,7 @@ namespace rejoin::sim {
 namespace focusing {
 namespace {
 
-using Chosen = std::set<std::size_t>;  // positions in the history
+using Chosen = TreeSet<std::size_t>;  // positions in the history
 
 constexpr Duration kNear = 1s;
 constexpr std::size_t kFewOperations = 10;
@@ -84,7 +85,7 @@ class Focus {
     for (std::size_t n = 0; n < history_.size(); ++n) {
       const std::string name = to_name(history_[n].id);
       const auto is_it = [&name](const auto& each) { return each.second == name; };
-      if (std::ranges::any_of(violation_.fields, is_it)) out.insert(n);
+      if (algo::any_of(violation_.fields, is_it)) out.insert(n);
     }
     // A delete shows nothing without a write before it.
     bool has_write = false;
@@ -140,7 +141,7 @@ class Focus {
     Schedule out = schedule_;
     std::vector<bool> is_dropped;
     for (Step& step : out.timeline) {
-      const auto row = std::ranges::find(record_.transitions, step.label, &Transition::label);
+      const auto row = algo::find(record_.transitions, step.label, &Transition::label);
       const auto* const fault = std::get_if<action::Inject>(&step.action);
       const auto is_near = [&](std::size_t n) {
         const Duration since = history_[n].invoked - row->at;
@@ -149,7 +150,7 @@ class Focus {
       const bool is_kept = row != record_.transitions.end() && row->at <= violation_.at &&
                            (fault == nullptr ? std::holds_alternative<action::End>(step.action) ||
                                                    awaits_replicas(step)
-                                             : std::ranges::any_of(chosen, is_near));
+                                             : algo::any_of(chosen, is_near));
       is_dropped.push_back(!is_kept);
       if (is_kept) step.trigger = trigger::At{record_.timeline_time(row->at) + delay_of(step)};
     }
@@ -160,9 +161,8 @@ class Focus {
                               .action = action_of(history_[n]),
                               .where = {}});
     }
-    std::ranges::stable_sort(out.timeline, {}, [](const Step& step) {
-      return std::get<trigger::At>(step.trigger).time;
-    });
+    algo::stable_sort(out.timeline, {},
+                      [](const Step& step) { return std::get<trigger::At>(step.trigger).time; });
     return out;
   }
 
@@ -187,7 +187,7 @@ std::vector<Schedule> focused(const Schedule& schedule, const RunRecord& record,
     return each.kind == OperationKind::read || each.kind == OperationKind::write ||
            each.kind == OperationKind::remove;
   };
-  if (!std::ranges::all_of(record.history, is_plain)) return {};
+  if (!algo::all_of(record.history, is_plain)) return {};
   return focusing::Focus(schedule, record, violation).guesses();
 }
 

@@ -1,11 +1,12 @@
 #include "sim/explore/shrink/frugal.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/lighter.hpp"
 #include "sim/explore/shrink/retries.hpp"
@@ -26,7 +27,7 @@ constexpr std::size_t kFormsMax = 2;      // of one aspect
 constexpr Duration kShortWait = 1s;
 
 bool has_step(const Schedule& schedule, const std::string& label) {
-  return std::ranges::count(schedule.timeline, label, &Step::label) != 0;
+  return algo::count(schedule.timeline, label, &Step::label) != 0;
 }
 
 class FrugalSearch {
@@ -72,7 +73,7 @@ class FrugalSearch {
     const auto is_workload = [](const Step& step) {
       return std::holds_alternative<action::Workload>(step.action);
     };
-    if (std::ranges::any_of(schedule().timeline, is_workload)) focus(Guesses::small);
+    if (algo::any_of(schedule().timeline, is_workload)) focus(Guesses::small);
     shrinker_.confirm();
   }
 
@@ -168,11 +169,11 @@ class FrugalSearch {
         return !has_step(without, label) && has_step(schedule(), label);
       };
       std::vector<Schedule> out;
-      if (std::ranges::none_of(necessary_, is_lost)) out.push_back(std::move(without));
+      if (algo::none_of(necessary_, is_lost)) out.push_back(std::move(without));
       return out;
     };
     const auto on_necessary = [&](const Schedule& with, const Schedule& without) {
-      const auto lost = std::ranges::find_if(
+      const auto lost = algo::find_if(
           with.timeline, [&without](const Step& step) { return !has_step(without, step.label); });
       if (is_of_steps && lost != with.timeline.end()) necessary_.insert(lost->label);
     };
@@ -245,7 +246,7 @@ class FrugalSearch {
   // would then wait for the end of the recovery.
   [[nodiscard]] std::vector<Schedule> forms_of(const Schedule& from, const Aspect& aspect) const {
     const auto ends = [](const Schedule& schedule) {
-      return std::ranges::count_if(schedule.timeline, [](const Step& step) {
+      return algo::count_if(schedule.timeline, [](const Step& step) {
         const auto* const inject = std::get_if<action::Inject>(&step.action);
         return inject != nullptr && inject->lasts;
       });
@@ -280,8 +281,8 @@ class FrugalSearch {
   }
 
   Shrinker& shrinker_;
-  std::set<Aspect> tried_;
-  std::set<std::string> necessary_;  // The failure was gone without any one of these steps.
+  TreeSet<Aspect> tried_;
+  TreeSet<std::string> necessary_;  // The failure was gone without any one of these steps.
 };
 
 }  // namespace

@@ -2,15 +2,15 @@
 #pragma once
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/builtin/settings/promises.hpp"
-#include "sim/explore/signature.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
+#include "sim/rerun/signature.hpp"
 #include "sim/scenario/read/fields.hpp"
 
 namespace rejoin::sim {
@@ -27,13 +27,13 @@ class Ground {
         settle_(schedule.limits.settle),
         settle_quiet_(schedule.limits.settle_quiet) {
     const std::string& what = signature.what;
-    if (is_unknown(signature) && std::ranges::count(schedule.check, check_name(signature)) != 0)
+    if (is_unknown(signature) && algo::count(schedule.check, check_name(signature)) != 0)
       undecided_ = check_name(signature);
     const InvariantSpec* const spec = Invariants::find(what);
     // An expectation that was missed: a node that was not whole again.
     judged_last_ = what == "unmet" || is_unknown(signature) ||
                    (spec != nullptr && spec->liveness) ||
-                   std::ranges::any_of(schedule.timeline, [](const Step& step) {
+                   algo::any_of(schedule.timeline, [](const Step& step) {
                      const auto* const workload = std::get_if<action::Workload>(&step.action);
                      return workload != nullptr && workload->is_final;
                    });
@@ -41,13 +41,13 @@ class Ground {
 
   // A drawn configuration may lose all guarantees except the one that was violated.
   void keep_only(const std::string& invariant) {
-    std::erase_if(promised_, [&invariant](const auto& each) { return each.second != invariant; });
+    algo::erase_if(promised_, [&invariant](const auto& each) { return each.second != invariant; });
     needs_all_ = promised_.empty();
   }
 
   // Whether a candidate that fails would show the same.
   [[nodiscard]] bool holds(const Schedule& candidate) const {
-    if (!undecided_.empty() && std::ranges::count(candidate.check, undecided_) == 0) return false;
+    if (!undecided_.empty() && algo::count(candidate.check, undecided_) == 0) return false;
     const auto& limits = candidate.limits;
     const bool settles = limits.settle >= settle_ && limits.settle_quiet >= settle_quiet_;
     if (judged_last_ && (!settles || !ends_as_much(candidate) || !is_as_fast(candidate))) {
@@ -61,8 +61,8 @@ class Ground {
  private:
   // What is promised without giving up a condition. Of whatever it is: where a tombstone is
   // forgotten too early, more breaks than what the promise is about.
-  static std::set<std::pair<std::string, std::string>> promised(const Schedule& schedule) {
-    std::set<std::pair<std::string, std::string>> out;
+  static TreeSet<std::pair<std::string, std::string>> promised(const Schedule& schedule) {
+    TreeSet<std::pair<std::string, std::string>> out;
     for (const Promise& promise : promises_of(schedule)) {
       if (promise.unmet.empty()) out.emplace(promise.mechanism, promise.invariant);
     }
@@ -70,8 +70,8 @@ class Ground {
   }
   // How long at most whatever has a part in a repair may take, by field: a connection that breaks
   // later is mended later.
-  static std::map<const Field*, Duration> longest(const Schedule& schedule) {
-    std::map<const Field*, Duration> out;
+  static TreeMap<const Field*, Duration> longest(const Schedule& schedule) {
+    TreeMap<const Field*, Duration> out;
     for (const Field& field : fields()) {
       if (is_any_of(field.section, {"", "limits", "tombstones"})) continue;
       const ParamValue value = field.get(schedule, field);
@@ -81,7 +81,7 @@ class Ground {
     return out;
   }
   [[nodiscard]] bool is_as_fast(const Schedule& candidate) const {
-    return std::ranges::all_of(longest(candidate), [this](const auto& each) {
+    return algo::all_of(longest(candidate), [this](const auto& each) {
       return each.second <= longest_.at(each.first);
     });
   }
@@ -104,13 +104,13 @@ class Ground {
     return kills == 0 ? std::nullopt : std::optional(kills - starts);
   }
   // Labels of faults that go on for ever.
-  static std::set<std::string> endless(const Schedule& schedule) {
-    std::set<std::string> ended;
+  static TreeSet<std::string> endless(const Schedule& schedule) {
+    TreeSet<std::string> ended;
     for (const Step& step : schedule.timeline) {
       const auto* const end = std::get_if<action::End>(&step.action);
       if (end != nullptr) ended.insert(end->label);
     }
-    std::set<std::string> out;
+    TreeSet<std::string> out;
     for (const Step& step : schedule.timeline) {
       const auto* const inject = std::get_if<action::Inject>(&step.action);
       if (inject == nullptr || !Faults::find(inject->fault)->ends) continue;
@@ -121,11 +121,11 @@ class Ground {
 
   bool judged_last_ = false;
   std::string undecided_;  // stays in `check`, where it may have a larger budget than by default
-  std::set<std::pair<std::string, std::string>> promised_;
+  TreeSet<std::pair<std::string, std::string>> promised_;
   bool needs_all_ = true;
-  std::set<std::string> endless_;
+  TreeSet<std::string> endless_;
   std::optional<std::ptrdiff_t> dead_;
-  std::map<const Field*, Duration> longest_;
+  TreeMap<const Field*, Duration> longest_;
   Duration settle_{};
   Duration settle_quiet_{};
 };

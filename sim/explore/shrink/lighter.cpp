@@ -1,9 +1,10 @@
 #include "sim/explore/shrink/lighter.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 
 namespace rejoin::sim {
@@ -28,9 +29,9 @@ bool replace(Duration& old, Duration now) {
 
 std::optional<Schedule> with_only_check(const Schedule& schedule, const std::string& check) {
   Schedule out = schedule;
-  std::erase_if(out.check_params, [&check](const auto& each) { return each.first != check; });
+  algo::erase_if(out.check_params, [&check](const auto& each) { return each.first != check; });
   const bool has_changed =
-      std::erase_if(out.check, [&check](const std::string& each) { return each != check; }) != 0;
+      algo::erase_if(out.check, [&check](const std::string& each) { return each != check; }) != 0;
   return has_changed ? std::optional(std::move(out)) : std::nullopt;
 }
 
@@ -44,7 +45,7 @@ std::optional<Schedule> with_small_values(const Schedule& schedule) {
 }
 
 std::optional<Schedule> with_short_waits(const Schedule& schedule, Duration longest) {
-  std::map<MonotonicTime, MonotonicTime> moved;
+  TreeMap<MonotonicTime, MonotonicTime> moved;
   for (Step step : schedule.timeline) {
     const auto* const at = std::get_if<trigger::At>(&step.trigger);
     if (at == nullptr) continue;

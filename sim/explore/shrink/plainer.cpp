@@ -1,11 +1,11 @@
 // Plainer schedules: each candidate says one thing more simply.
 #include <algorithm>
 #include <iterator>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/scenario/read/fields.hpp"
@@ -27,7 +27,7 @@ std::vector<Duration> shorter(Duration duration) {
                                                       {10s, 1s},
                                                       {60s, 10s}};
   const auto* const unit =
-      std::ranges::find_if(kSteps, [&](auto& each) { return duration <= each.first; });
+      algo::find_if(kSteps, [&](auto& each) { return duration <= each.first; });
   const Duration step = unit == std::end(kSteps) ? 60s : unit->second;
   std::vector<Duration> out = {duration / 4, duration / 2, duration - 1ns};
   for (Duration& each : out) each -= each % step;
@@ -129,8 +129,8 @@ class Plainer {
       offer([&](Schedule& candidate) {
         auto& topology = candidate.topology;
         topology.sites.erase(topology.sites.begin() + static_cast<std::ptrdiff_t>(i));
-        std::erase_if(topology.links,
-                      [&](const auto& link) { return link.a == name || link.b == name; });
+        algo::erase_if(topology.links,
+                       [&](const auto& link) { return link.a == name || link.b == name; });
         for (auto& site : topology.sites) {
           if (site.within == name) site.within.clear();
         }
@@ -144,7 +144,7 @@ class Plainer {
 
   // Steps in the order in which they begin: those that follow another one stay behind it.
   void order() {
-    std::map<MonotonicTime, std::vector<Step>> blocks;
+    TreeMap<MonotonicTime, std::vector<Step>> blocks;
     MonotonicTime begin{};
     bool is_sorted = true;
     for (const Step& step : schedule_.timeline) {
@@ -165,7 +165,7 @@ class Plainer {
   // Time in which no step begins, with all that comes after it: in whole milliseconds, so that no
   // time takes more digits for it.
   void gaps() {
-    std::map<MonotonicTime, std::size_t> times;  // with the first step that begins then
+    TreeMap<MonotonicTime, std::size_t> times;  // with the first step that begins then
     for (std::size_t i = 0; i < schedule_.timeline.size(); ++i) {
       const auto* const at = std::get_if<trigger::At>(&schedule_.timeline[i].trigger);
       if (at != nullptr) times.try_emplace(at->time, i);

@@ -1,11 +1,12 @@
 #include <algorithm>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 
 namespace rejoin::sim {
 
 std::optional<Duration> recovery_time(const Schedule& schedule,
-                                      const std::map<std::string, MonotonicTime>& began) {
+                                      const TreeMap<std::string, MonotonicTime>& began) {
   MonotonicTime final = kForever;
   for (const Step& step : schedule.timeline) {
     const auto* const workload = std::get_if<action::Workload>(&step.action);

@@ -1,10 +1,11 @@
 #include "sim/explore/shrink/reductions.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/timeline/workload.hpp"
@@ -88,7 +89,7 @@ std::size_t node_count(const Schedule& schedule) {
 
 std::vector<Key> keys_of(const Schedule& schedule) {
   std::vector<Key> out;
-  std::set<Key> seen;
+  TreeSet<Key> seen;
   for (const Step& step : schedule.timeline) {
     const action::Operate* operate = operate_of(step);
     if (operate == nullptr) continue;
@@ -104,14 +105,14 @@ std::size_t key_count(const Schedule& schedule) {
 std::optional<Schedule> drop_keys(const Schedule& schedule, std::size_t from, std::size_t count) {
   std::vector<Key> keys = keys_of(schedule);
   erase_range(keys, from, count);
-  const std::set<Key> kept(keys.begin(), keys.end());
+  const TreeSet<Key> kept(keys.begin(), keys.end());
   Schedule out = schedule;
   for (Step& step : out.timeline) {
     action::Operate* operate = operate_of(step);
     if (operate == nullptr) continue;
-    std::erase_if(operate->keys, [&kept](const Key& key) { return !kept.contains(key); });
-    std::erase_if(operate->settings,
-                  [&kept](const auto& setting) { return !kept.contains(setting.first); });
+    algo::erase_if(operate->keys, [&kept](const Key& key) { return !kept.contains(key); });
+    algo::erase_if(operate->settings,
+                   [&kept](const auto& setting) { return !kept.contains(setting.first); });
   }
   return without_empty_steps(out);
 }
@@ -177,9 +178,9 @@ std::optional<Schedule> drop_operations(const Schedule& schedule, std::size_t fr
     }
     action::Operate* operate = operate_of(step);
     if (operate == nullptr) continue;
-    std::erase_if(operate->keys, [&](const Key&) { return is_within(at++, from, count); });
-    std::erase_if(operate->settings, [operate](const auto& setting) {
-      return std::ranges::count(operate->keys, setting.first) == 0;
+    algo::erase_if(operate->keys, [&](const Key&) { return is_within(at++, from, count); });
+    algo::erase_if(operate->settings, [operate](const auto& setting) {
+      return algo::count(operate->keys, setting.first) == 0;
     });
   }
   return without_empty_steps(out);
@@ -202,7 +203,7 @@ std::optional<Schedule> drop_named_hosts(const Schedule& schedule, std::size_t f
   bool emptied = false;
   for_each_host_list(out, [&](Selectors& hosts) {
     if (hosts.size() <= 1) return;
-    std::erase_if(hosts, [&](const Selector&) { return is_within(at++, from, count); });
+    algo::erase_if(hosts, [&](const Selector&) { return is_within(at++, from, count); });
     emptied = emptied || hosts.empty();
   });
   if (emptied) return std::nullopt;
@@ -263,8 +264,8 @@ std::size_t check_count(const Schedule& schedule) {
 std::optional<Schedule> drop_checks(const Schedule& schedule, std::size_t from, std::size_t count) {
   Schedule out = schedule;
   erase_range(out.check, from, count);
-  std::erase_if(out.check_params, [&](const auto& each) {
-    return std::find(out.check.begin(), out.check.end(), each.first) == out.check.end();
+  algo::erase_if(out.check_params, [&](const auto& each) {
+    return algo::find(out.check, each.first) == out.check.end();
   });
   return out;
 }
@@ -333,7 +334,7 @@ void for_each_host_list(Schedule& schedule, const std::function<void(Selectors&)
 }
 
 Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked) {
-  std::set<std::string> gone;
+  TreeSet<std::string> gone;
   for (std::size_t i = 0; i < marked.size(); ++i) {
     if (marked[i]) gone.insert(schedule.timeline[i].label);
   }
@@ -378,7 +379,7 @@ const Removal& removal_of_faults() {
 }
 
 std::optional<Schedule> cut_after(const Schedule& schedule,
-                                  const std::map<std::string, MonotonicTime>& began,
+                                  const TreeMap<std::string, MonotonicTime>& began,
                                   MonotonicTime end) {
   Schedule out = schedule;
   std::vector<bool> is_late;
@@ -404,7 +405,7 @@ std::string to_text(const ScheduleSize& size) {
 
 ScheduleSize size_of(const Schedule& schedule) {
   std::vector<Key> keys = keys_of(schedule);
-  std::set<Key> named(keys.begin(), keys.end());
+  TreeSet<Key> named(keys.begin(), keys.end());
   for (const Step& step : schedule.timeline) {
     const action::Workload* workload = workload_of(step);
     if (workload != nullptr) named.insert(workload->keys.begin(), workload->keys.end());

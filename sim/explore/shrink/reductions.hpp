@@ -15,13 +15,13 @@
 
 #include <cstddef>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -41,7 +41,7 @@ struct Removal {
 [[nodiscard]] const Removal& removal_of_operations();
 // Without what began after that time. None: nothing did.
 [[nodiscard]] std::optional<Schedule> cut_after(const Schedule& schedule,
-                                                const std::map<std::string, MonotonicTime>& began,
+                                                const TreeMap<std::string, MonotonicTime>& began,
                                                 MonotonicTime end);
 
 // Schedules that are one step plainer than this one, plainest first: shorter times, fewer clients,
@@ -75,7 +75,7 @@ struct Simplification {
 // the time when it began. What comes before it is then no longer there to pass the time. None:
 // there is no such step.
 [[nodiscard]] std::optional<Schedule> timed(const Schedule& schedule,
-                                            const std::map<std::string, MonotonicTime>& began);
+                                            const TreeMap<std::string, MonotonicTime>& began);
 // The same with a step of its own for each operation of the workload in that step, at the time when
 // it would begin, by the same client. None: only the run knows when that would be, or too many are
 // left for people to read.
@@ -85,7 +85,7 @@ struct Simplification {
 // How long the system has been left alone when the first final step of a model begins. Final reads
 // of a correct system fail if that is too short. None: there is no such step.
 [[nodiscard]] std::optional<Duration> recovery_time(
-    const Schedule& schedule, const std::map<std::string, MonotonicTime>& began);
+    const Schedule& schedule, const TreeMap<std::string, MonotonicTime>& began);
 
 // How much a schedule says: for people.
 struct ScheduleSize {

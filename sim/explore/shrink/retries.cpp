@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/faults/fault.hpp"
 
@@ -72,7 +74,7 @@ std::optional<Schedule> with_coordinator(const Schedule& schedule, NodeId node) 
 
 // Empty if the label still fits.
 std::string name_for(const Step& step, const Schedule& original) {
-  const auto before = std::ranges::find(original.timeline, step.label, &Step::label);
+  const auto before = algo::find(original.timeline, step.label, &Step::label);
   const auto* const was = before == original.timeline.end() ? nullptr : &before->action;
   if (const auto* const inject = std::get_if<action::Inject>(&step.action)) {
     const auto* const old = std::get_if<action::Inject>(was);
@@ -91,8 +93,8 @@ std::string name_for(const Step& step, const Schedule& original) {
 
 }  // namespace
 
-std::optional<Schedule> in_time(const Schedule& schedule,
-                                std::map<std::string, MonotonicTime> began, Duration unit) {
+std::optional<Schedule> in_time(const Schedule& schedule, TreeMap<std::string, MonotonicTime> began,
+                                Duration unit) {
   for (auto& [label, time] : began) {
     time = MonotonicTime((time.time_since_epoch() + unit - 1ns) / unit * unit);
   }
@@ -100,7 +102,7 @@ std::optional<Schedule> in_time(const Schedule& schedule,
 }
 
 std::vector<Schedule> made_up_for(const Schedule& candidate,
-                                  const std::map<std::string, MonotonicTime>& began) {
+                                  const TreeMap<std::string, MonotonicTime>& began) {
   std::vector<Schedule> out;
   for (const Duration unit : {Duration(1s), Duration(10ms)}) {
     if (auto kept = in_time(candidate, began, unit)) out.push_back(*std::move(kept));
@@ -137,7 +139,7 @@ Schedule with_few_faults(const Schedule& schedule, std::size_t faults, std::uint
   if (roll(2) == 0) {
     const std::string& one = fault_at(pool[roll(pool.size())])->fault;
     const std::string& other = fault_at(pool[roll(pool.size())])->fault;
-    std::erase_if(pool, [&](std::size_t i) {
+    algo::erase_if(pool, [&](std::size_t i) {
       return fault_at(i)->fault != one && fault_at(i)->fault != other;
     });
   }
@@ -177,7 +179,7 @@ std::optional<Schedule> relabeled(const Schedule& shrunk, const Schedule& origin
     if (name.empty()) continue;
     std::vector<Step>& steps = (out ? *out : out.emplace(shrunk)).timeline;
     std::string label = name;
-    for (int n = 2; std::ranges::count(steps, label, &Step::label) != 0; ++n)
+    for (int n = 2; algo::count(steps, label, &Step::label) != 0; ++n)
       label = name + "-" + std::to_string(n);
     const auto rename = [&](std::string& text) {
       if (text == step.label) text = label;

@@ -3,23 +3,23 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
 // Each step that waits for another begins when it did, rounded up to `unit`. None if no step waits.
 [[nodiscard]] std::optional<Schedule> in_time(const Schedule& schedule,
-                                              std::map<std::string, MonotonicTime> began,
+                                              TreeMap<std::string, MonotonicTime> began,
                                               Duration unit);
 
 // The candidate with other delays, coordinators and seeds. `began` is from before the deletion.
 [[nodiscard]] std::vector<Schedule> made_up_for(const Schedule& candidate,
-                                                const std::map<std::string, MonotonicTime>& began);
+                                                const TreeMap<std::string, MonotonicTime>& began);
 
 // One run of a new search: the same workload, another seed, and only `faults` of the faults, which
 // are of fewer kinds or close together. They keep their order and distances, so that no more nodes

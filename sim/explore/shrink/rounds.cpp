@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 
 namespace rejoin::sim {
@@ -70,19 +72,18 @@ Schedule with_only_key(Schedule schedule, const Key& key) {
     const auto* const load = std::get_if<action::Workload>(&step.action);
     if (operate != nullptr) {
       // The operation keeps its time.
-      const auto before = std::ranges::find(operate->keys, key) - operate->keys.begin();
+      const auto before = algo::find(operate->keys, key) - operate->keys.begin();
       operate->every *= before + 1;
-      std::erase_if(operate->keys, [&key](const Key& each) { return each != key; });
+      algo::erase_if(operate->keys, [&key](const Key& each) { return each != key; });
     }
-    is_dropped.push_back(operate != nullptr
-                             ? operate->keys.empty()
-                             : load != nullptr && std::ranges::count(load->keys, key) == 0);
+    is_dropped.push_back(operate != nullptr ? operate->keys.empty()
+                                            : load != nullptr && algo::count(load->keys, key) == 0);
   }
   return without_steps(schedule, is_dropped);
 }
 
 std::size_t unguarded_losses(const Schedule& schedule) {
-  return static_cast<std::size_t>(std::ranges::count_if(schedule.timeline, [](const Step& step) {
+  return static_cast<std::size_t>(algo::count_if(schedule.timeline, [](const Step& step) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     const FaultSpec* const fault = inject == nullptr ? nullptr : Faults::find(inject->fault);
     if (fault == nullptr || inject->if_tolerated) return false;
@@ -107,7 +108,7 @@ const Removal& removal_of_rounds() {
 }
 
 Schedule without_unfired(const Schedule& schedule,
-                         const std::map<std::string, MonotonicTime>& began) {
+                         const TreeMap<std::string, MonotonicTime>& began) {
   std::vector<bool> is_dropped;
   is_dropped.reserve(schedule.timeline.size());
   for (const Step& step : schedule.timeline) is_dropped.push_back(!began.contains(step.label));
@@ -136,7 +137,7 @@ std::optional<Schedule> without_idle_steps(const Schedule& schedule) {
                  !awaits_replicas(steps[n]) &&
                  std::holds_alternative<trigger::At>(steps[n + 1].trigger);
   }
-  if (std::ranges::count(is_idle, true) == 0) return std::nullopt;
+  if (algo::count(is_idle, true) == 0) return std::nullopt;
   return without_steps(schedule, is_idle);
 }
 

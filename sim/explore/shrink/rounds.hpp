@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 
 namespace rejoin::sim {
@@ -14,7 +15,7 @@ namespace rejoin::sim {
 
 // Without the steps that never fired, because the run ended first or their event did not come.
 [[nodiscard]] Schedule without_unfired(const Schedule& schedule,
-                                       const std::map<std::string, MonotonicTime>& began);
+                                       const TreeMap<std::string, MonotonicTime>& began);
 
 // Guesses that keep only the last round, or only the operations on `key`, or both. The smallest
 // comes first. `key` may be empty.

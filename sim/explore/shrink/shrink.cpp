@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/drawn_settings.hpp"
 #include "sim/explore/shrink/frugal.hpp"
@@ -60,7 +61,7 @@ class ThoroughSearch {
 
  private:
   [[nodiscard]] const Schedule& schedule() const { return shrinker_.schedule(); }
-  [[nodiscard]] const std::map<std::string, MonotonicTime>& began() const {
+  [[nodiscard]] const TreeMap<std::string, MonotonicTime>& began() const {
     return shrinker_.confirmed_trial().began;
   }
 

@@ -31,9 +31,9 @@
 
 #include "model/schedule.hpp"
 #include "sim/explore/shrink/reductions.hpp"
-#include "sim/explore/signature.hpp"
 #include "sim/explore/trial.hpp"
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/signature.hpp"
+#include "sim/rerun/workers.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
 namespace rejoin::sim {

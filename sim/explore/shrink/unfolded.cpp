@@ -1,8 +1,9 @@
-#include <algorithm>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/run/timeline/workload.hpp"
 
@@ -62,8 +63,7 @@ std::vector<Alone> kept_of(const Schedule& schedule, const Step& step,
       if (out.size() > kPlainMax) return {};
     }
   }
-  std::stable_sort(out.begin(), out.end(),
-                   [](const Alone& a, const Alone& b) { return a.at < b.at; });
+  algo::stable_sort(out, [](const Alone& a, const Alone& b) { return a.at < b.at; });
   return out;
 }
 
@@ -91,7 +91,7 @@ Step plain_step(const Step& step, const action::Workload& workload, const Alone&
 }  // namespace
 
 std::optional<Schedule> timed(const Schedule& schedule,
-                              const std::map<std::string, MonotonicTime>& began) {
+                              const TreeMap<std::string, MonotonicTime>& began) {
   return with_changed_steps(schedule, [&began](Step& step) {
     const auto time = began.find(step.label);
     const bool follows = std::holds_alternative<trigger::Next>(step.trigger) ||

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/system.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/faults/fault.hpp"
@@ -33,7 +34,7 @@ struct Renumbering {
     for (Selector& each : selectors) {
       if (each.kind == Selector::Kind::node) each.node = of(each.node);
     }
-    std::erase_if(selectors, [](const Selector& each) {
+    algo::erase_if(selectors, [](const Selector& each) {
       return each.kind == Selector::Kind::node && each.node.is_none();
     });
   }
@@ -51,7 +52,7 @@ bool apply(const Renumbering& numbers, action::Inject& inject) {
     } else if (const auto* sets = std::get_if<std::vector<Selectors>>(&value)) {
       std::vector<Selectors> kept = *sets;
       for (Selectors& set : kept) numbers.apply(set);
-      std::erase_if(kept, [](const Selectors& set) { return set.empty(); });
+      algo::erase_if(kept, [](const Selectors& set) { return set.empty(); });
       if (kept.empty() && !sets->empty()) return false;
       params.set(name, kept);
     } else if (const auto* node = std::get_if<NodeId>(&value)) {
@@ -95,8 +96,7 @@ std::optional<Schedule> without_nodes(const Schedule& schedule, std::size_t from
            (inject != nullptr && inject->fault == "crash" &&
             crash_scope_of(inject->params) == CrashScope::machine);
   };
-  if (schedule.cluster.system.name == kProgramSystem &&
-      std::ranges::any_of(schedule.timeline, loses_data))
+  if (schedule.cluster.system.name == kProgramSystem && algo::any_of(schedule.timeline, loses_data))
     return std::nullopt;
   const Renumbering numbers{nodes, static_cast<std::uint32_t>(from),
                             static_cast<std::uint32_t>(count)};

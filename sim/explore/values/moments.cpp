@@ -1,11 +1,11 @@
 #include "sim/explore/values/moments.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/values/write_path.hpp"
 
 namespace rejoin::sim::explaining {
@@ -29,7 +29,7 @@ struct Sample {
   CopyAnswer answer{};
   State state{};
 };
-using Samples = std::map<MonotonicTime, Sample>;
+using Samples = TreeMap<MonotonicTime, Sample>;
 
 // Two successive samples of a node that differ.
 struct Change {
@@ -48,7 +48,7 @@ class MomentSearch {
   MomentSearch(const MomentSubject& subject, const MomentProbes& probes)
       : subject_(subject),
         probes_(probes),
-        write_(*std::ranges::find(subject.changes, subject.write, &Operation::id)) {
+        write_(*algo::find(subject.changes, subject.write, &Operation::id)) {
     history_.history = subject.changes;
   }
 
@@ -64,7 +64,7 @@ class MomentSearch {
     out.probes = static_cast<std::uint32_t>(probed_.size());
     for (const Change& each : changes()) out.all.push_back(moment_of(each));
     add_lasting_state(out.all);
-    std::ranges::stable_sort(out.all, {}, &Moment::until);
+    algo::stable_sort(out.all, {}, &Moment::until);
     for (const auto& [node, samples] : samples_) {
       const auto acknowledged = samples.lower_bound(start_);
       if (acknowledged != samples.end() && acknowledged->first == start_ &&
@@ -107,7 +107,7 @@ class MomentSearch {
         return std::chrono::abs(at - other) < kReplication;
       };
       if (at >= start_ && at <= subject_.symptom && out.size() < kFirstProbesMax &&
-          (out.size() < 2 ? std::ranges::count(out, at) == 0 : std::ranges::none_of(out, is_near)))
+          (out.size() < 2 ? algo::count(out, at) == 0 : algo::none_of(out, is_near)))
         out.push_back(at);
     }
     return out;
@@ -115,7 +115,7 @@ class MomentSearch {
 
   // A node that does not answer may still have the write.
   [[nodiscard]] bool is_lost() const {
-    return std::ranges::none_of(samples_, [this](const auto& each) {
+    return algo::none_of(samples_, [this](const auto& each) {
       if (each.second.empty()) return false;
       const State last = each.second.rbegin()->second.state;
       return last == State::current || (last == State::silent && each.first == subject_.node);
@@ -154,7 +154,7 @@ class MomentSearch {
       }
     }
     // Within a rank, the first loss and the last other change are the most telling.
-    std::ranges::stable_sort(out, {}, [](const Change& each) {
+    algo::stable_sort(out, {}, [](const Change& each) {
       const Duration at = each.after->first.time_since_epoch();
       return std::pair(each.rank, each.rank == 0 ? at : -at);
     });
@@ -185,10 +185,10 @@ class MomentSearch {
       const auto is_next = [&each](const Change& other) {
         return other.node == each.node && other.last_answer == each.before;
       };
-      if (const auto next = std::ranges::find_if(open, is_next); next != open.end())
+      if (const auto next = algo::find_if(open, is_next); next != open.end())
         each.rank = std::min(each.rank, next->rank);
     }
-    std::ranges::stable_sort(open, {}, &Change::rank);
+    algo::stable_sort(open, {}, &Change::rank);
     std::vector<MonotonicTime> out;
     for (const Change& each : open) {
       const std::size_t most = each.rank < kMinor ? kProbesMax : kMinorProbesMax;
@@ -198,7 +198,7 @@ class MomentSearch {
       if (out.size() == kProbesPerRound || probed_.size() + out.size() >= most ||
           (each.rank >= kMinor && (each.after->second.answer.kind == Answer::down ||
                                    (!out.empty() && open.front().rank < kMinor))) ||
-          std::ranges::any_of(out, is_within))
+          algo::any_of(out, is_within))
         continue;
       if (const auto at = instant_within(each)) out.push_back(*at);
     }
@@ -257,8 +257,8 @@ class MomentSearch {
     const bool follows_restart =
         first != samples->second.begin() && std::prev(first)->second.answer.kind == Answer::down;
     const MonotonicTime from = (follows_restart ? std::prev(first) : first)->first;
-    const bool is_explained = std::ranges::any_of(
-        all, [node](const Moment& each) { return each.is_main && each.node == node; });
+    const bool is_explained =
+        algo::any_of(all, [node](const Moment& each) { return each.is_main && each.node == node; });
     if (last->second.state == State::current || last->second.answer.kind == Answer::down ||
         last->first - from < (is_explained ? 10s : 1ns))
       return;
@@ -278,8 +278,8 @@ class MomentSearch {
   const Operation& write_;
   const MonotonicTime start_ = std::min(write_.returned.value_or(write_.invoked), subject_.symptom);
   RunRecord history_;  // It has only the changes of the key.
-  std::map<NodeId, Samples> samples_;
-  std::set<MonotonicTime> probed_;
+  TreeMap<NodeId, Samples> samples_;
+  TreeSet<MonotonicTime> probed_;
 };
 
 void add_hints(const RunRecord& record, const why::FollowedWrite& followed, MomentSubject& out) {
@@ -307,7 +307,7 @@ void add_hints(const RunRecord& record, const why::FollowedWrite& followed, Mome
 
 MomentSubject moment_subject(const Schedule& schedule, const RunRecord& record,
                              const Explanation::Failure& failure) {
-  const auto first = std::ranges::find(record.violations, failure.name, &Violation::invariant);
+  const auto first = algo::find(record.violations, failure.name, &Violation::invariant);
   const Violation* const violation = first == record.violations.end() ? nullptr : &*first;
   const why::Case run{schedule, record};
   const FailureCause cause = why::diagnose(run, failure, violation);

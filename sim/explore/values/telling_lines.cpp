@@ -1,12 +1,13 @@
 // Chooses the log lines to show for a moment.
 #include <algorithm>
-#include <map>
 #include <string>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/text/log_lines.hpp"
-#include "sim/explore/explain/recording.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/values/moments.hpp"
+#include "sim/rerun/recording.hpp"
 
 namespace rejoin::sim::explaining {
 
@@ -23,7 +24,7 @@ std::vector<LogLine> telling_lines(const std::vector<MomentSubject::Line>& log,
     return std::tuple(!mentions(line.text, key), line.node != window.node,
                       std::chrono::abs(line.at - window.focus));
   };
-  std::map<std::string, Form> forms;
+  TreeMap<std::string, Form> forms;
   for (const MomentSubject::Line& each : log) {
     const std::string name = log_form(each.text);
     if (name.empty()) continue;
@@ -39,7 +40,7 @@ std::vector<LogLine> telling_lines(const std::vector<MomentSubject::Line>& log,
   for (const auto& [text, form] : forms) {
     if (form.best != nullptr) shown.push_back(form);
   }
-  std::ranges::stable_sort(shown, {}, [&](const Form& each) {
+  algo::stable_sort(shown, {}, [&](const Form& each) {
     const auto [is_of_other_key, is_of_other_node, distance] = closeness(*each.best);
     // A node that is stuck tends to repeat its complaint.
     const std::uint64_t repeats = window.is_lasting ? each.inside : 1;
@@ -48,7 +49,7 @@ std::vector<LogLine> telling_lines(const std::vector<MomentSubject::Line>& log,
                       distance);
   });
   shown.resize(std::min(shown.size(), lines_max));
-  std::ranges::stable_sort(shown, std::less(), &Form::best);
+  algo::stable_sort(shown, std::less(), &Form::best);
   std::vector<LogLine> out;
   out.reserve(shown.size());
   for (const Form& each : shown) out.push_back({each.best->at, each.best->node, each.best->text});

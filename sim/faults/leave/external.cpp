@@ -1,8 +1,8 @@
 #include "sim/faults/leave/external.hpp"
 
-#include <algorithm>
 #include <memory>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
@@ -138,7 +138,7 @@ Injection leave_external(FaultSite& site, const std::vector<Address>& hosts) {
     departure->look();
   }
   return {.touched = hosts.size(), .did = [all] {
-            return static_cast<std::uint64_t>(std::ranges::count_if(all, &Departure::has_left));
+            return static_cast<std::uint64_t>(algo::count_if(all, &Departure::has_left));
           }};
 }
 

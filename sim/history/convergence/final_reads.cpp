@@ -1,10 +1,10 @@
 #include "sim/history/convergence/final_reads.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::history::convergence {
 
@@ -132,7 +132,7 @@ Violation& Checker::report(const Object& object, const Op& read, std::string cod
 }
 
 void Checker::note_unread_nodes() {
-  std::map<std::string, std::int64_t> answers;
+  TreeMap<std::string, std::int64_t> answers;
   for (const Op& op : history_.operations) {
     if (!op.is_final || op.direct || !is_read(op)) continue;
     const std::string who =

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/objects.hpp"
 #include "sim/history/workload.hpp"
 
@@ -30,7 +30,7 @@ struct Object {
   const Op* last_change = nullptr;
   const Op* last_read = nullptr;   // that succeeded; if `is_strict`, no other read is final
   std::uint64_t others_ended = 0;  // a moment: the last change of any other process
-  std::map<std::pair<std::uint32_t, NodeId>, const Op*> last_reads{};  // by process and node
+  TreeMap<std::pair<std::uint32_t, NodeId>, const Op*> last_reads{};  // by process and node
 
   [[nodiscard]] bool is_final(const Op& read) const;
 };

@@ -1,12 +1,12 @@
 #include "sim/history/formats/draft.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/numbers.hpp"
 
 namespace rejoin::sim::history::formats {
@@ -44,7 +44,7 @@ void for_each_text(const Datum& value, const Visit& visit) {
   for (const Datum& item : value.items()) for_each_text(item, visit);
 }
 
-using Texts = std::set<std::string, std::less<>>;
+using Texts = TreeSet<std::string>;
 
 // Returns the texts such as "1.0" that can stand for an integer, because the history lacks "1".
 // Different texts must stay different.
@@ -71,8 +71,7 @@ Datum unified(const Datum& value, const Texts& whole_decimals) {
     const auto parsed = parse_json(text);
     return parsed && to_json(*parsed) == text ? with_canonical_numbers(*parsed) : value;
   }
-  if (!value.is_collection() || std::ranges::all_of(value.items(), &Datum::is_integer))
-    return value;
+  if (!value.is_collection() || algo::all_of(value.items(), &Datum::is_integer)) return value;
   std::vector<Datum> items;
   items.reserve(value.items().size());
   for (const Datum& item : value.items()) items.push_back(unified(item, whole_decimals));
@@ -94,7 +93,7 @@ bool could_change_verdict(std::string_view name, const Datum& value) {
 int time_digits_of(const History& history) {
   int digits = 3;
   for (Duration unit = std::chrono::milliseconds(1); digits < 9; unit /= 1'000, digits += 3) {
-    const auto shorter = std::ranges::count_if(history.operations, [unit](const Op& op) {
+    const auto shorter = algo::count_if(history.operations, [unit](const Op& op) {
       return op.ended > op.called && op.ended - unit < op.called;
     });
     if (shorter * 10 <= std::ssize(history.operations)) break;
@@ -105,7 +104,7 @@ int time_digits_of(const History& history) {
 // Counters and sets both have `add`. A counter is read as a number.
 void find_counters(History& history, const Workload* model) {
   if (model != nullptr && model->is_open) return;
-  std::map<Datum, bool> is_counter;  // of the keys that were read
+  TreeMap<Datum, bool> is_counter;  // of the keys that were read
   for (const Op& op : history.operations) {
     if (model != nullptr || op.micro_ops.size() != 1) continue;
     const MicroOp& only = op.micro_ops.front();
@@ -126,7 +125,7 @@ void find_counters(History& history, const Workload* model) {
 
 // A read of a set may name its only element without a list around it.
 void wrap_lone_elements(History& history) {
-  std::map<Datum, bool> is_set;
+  TreeMap<Datum, bool> is_set;
   for (const Op& op : history.operations) {
     if (op.micro_ops.size() != 1) return;
     if (op.micro_ops.front().function == "add") is_set[op.micro_ops.front().key] = true;
@@ -172,14 +171,14 @@ bool is_pair(const Datum& value) {
 }
 
 bool has_only_key_operations(const History& history) {
-  return std::ranges::all_of(history.operations, [](const Op& op) {
+  return algo::all_of(history.operations, [](const Op& op) {
     return op.micro_ops.size() == 1 &&
            is_listed(" read write cas delete increment add discard ", op.micro_ops[0].function);
   });
 }
 
 std::size_t line_at(std::string_view text, std::size_t at) {
-  return 1 + static_cast<std::size_t>(std::ranges::count(text.substr(0, at), '\n'));
+  return 1 + static_cast<std::size_t>(algo::count(text.substr(0, at), '\n'));
 }
 
 Draft::Draft(std::string_view whole_text, const ReadOptions& read_options)
@@ -316,7 +315,7 @@ void Draft::normalize() {
   for (Part& part : out.parts) {
     if (options.nil_is_unknown && model_of(part) != nullptr && model_of(part)->has_transactions) {
       for (Op& op : part.history.operations) {
-        std::erase_if(op.micro_ops, [](const MicroOp& each) {
+        algo::erase_if(op.micro_ops, [](const MicroOp& each) {
           return each.function == "read" && each.output.is_nil();
         });
       }

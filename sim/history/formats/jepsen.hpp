@@ -10,13 +10,13 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/formats/draft.hpp"
 
 namespace rejoin::sim::history::formats {
@@ -61,7 +61,7 @@ class JepsenReader {
   Draft& draft_;
   std::size_t at_ = 0;  // of the event that is being read
   std::uint64_t event_ = 0;
-  std::map<std::uint32_t, Process> processes_;
+  TreeMap<std::uint32_t, Process> processes_;
   std::vector<PlainOp> plain_;
   std::vector<std::pair<std::size_t, std::size_t>> seeks_;  // a part, and an index in it
   std::optional<bool> has_processes_;

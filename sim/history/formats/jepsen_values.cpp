@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/history/formats/jepsen.hpp"
 
 namespace rejoin::sim::history::formats {
@@ -221,7 +222,7 @@ void read_uncertain_outputs(const Datum& value, Op& op) {
 }
 
 bool read_invoked_micro_ops(Draft& draft, std::size_t at, const Datum& value, Op& op, Part& part) {
-  if (value.kind() != Datum::Kind::list || !std::ranges::all_of(value.items(), is_micro_op)) {
+  if (value.kind() != Datum::Kind::list || !algo::all_of(value.items(), is_micro_op)) {
     return draft.fail_at(at, "value", to_brief(value) + " is not a list of micro-operations",
                          std::string(kMicroOpsHint));
   }

@@ -1,12 +1,12 @@
 #include "sim/history/formats/json_lines.hpp"
 
 #include <algorithm>
-#include <map>
 #include <numeric>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/numbers.hpp"
 
 namespace rejoin::sim::history::formats {
@@ -120,7 +120,7 @@ bool JsonLinesReader::read_origin(const Datum& record, Op& op, Line& line) {
   }
   if (const Datum* const node = given(record, "node")) op.node = node_from_name(node->as_text());
   if (const Datum* const level = given(record, "level")) {
-    const auto found = std::ranges::find(kConsistencyNames, to_plain(*level));
+    const auto found = algo::find(kConsistencyNames, to_plain(*level));
     if (found == kConsistencyNames.end()) {
       return fail_at("level", "unknown level `" + to_plain(*level) + "`",
                      "levels: " + join(kConsistencyNames));
@@ -353,8 +353,8 @@ bool JsonLinesReader::settle_times() {
 
 // `7` and `client-7` are 7. Other names get the numbers that are left.
 void JsonLinesReader::number_clients() {
-  std::map<std::string, std::uint32_t> numbers;
-  std::set<std::uint32_t> taken;
+  TreeMap<std::string, std::uint32_t> numbers;
+  TreeSet<std::uint32_t> taken;
   for (const Line& line : lines_) {
     std::string_view digits = line.client;
     if (digits.starts_with("client-")) digits.remove_prefix(7);
@@ -385,7 +385,7 @@ void JsonLinesReader::put_in_order(History& history) const {
   };
   std::vector<std::size_t> order(all.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
+  algo::stable_sort(order, [&](std::size_t a, std::size_t b) {
     return std::pair(all[a].called, end_of(all[a])) < std::pair(all[b].called, end_of(all[b]));
   });
   std::vector<Op> sorted;
@@ -397,7 +397,7 @@ void JsonLinesReader::put_in_order(History& history) const {
     times.push_back(op.ended.time_since_epoch().count());
   }
   all = std::move(sorted);
-  std::stable_sort(times.begin(), times.end());
+  algo::stable_sort(times);
   times.erase(std::unique(times.begin(), times.end()), times.end());
   const auto moment_of = [&times](MonotonicTime time) {
     const auto found =
@@ -407,7 +407,7 @@ void JsonLinesReader::put_in_order(History& history) const {
   // Dates are displayed as the time since the first call.
   const Duration first = all.front().called.time_since_epoch();
   const Duration shift = first > kCalendar ? first : Duration();
-  std::map<std::uint32_t, std::uint32_t> sessions;
+  TreeMap<std::uint32_t, std::uint32_t> sessions;
   for (Op& op : all) {
     op.call = moment_of(op.called);
     op.end = moment_of(op.ended);

@@ -1,10 +1,11 @@
 #include "sim/history/formats/models.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/transactions/plugin.hpp"
 
 namespace rejoin::sim::history::formats {
@@ -35,7 +36,7 @@ class Planner {
   }
 
   bool add(Part part) {
-    std::erase_if(part.history.operations, [](const Op& op) { return op.direct; });
+    algo::erase_if(part.history.operations, [](const Op& op) { return op.direct; });
     const Workload* const named = choices_.model != nullptr ? choices_.model : part.model;
     if (named == nullptr) return infer(std::move(part), true);
     std::optional<Misfit> misfit = problem_of(*named, part.history);
@@ -77,7 +78,7 @@ class Planner {
   }
 
   [[nodiscard]] bool takes_settings(const Workload& model) const {
-    return std::ranges::all_of(choices_.settings, [&model](const auto& setting) {
+    return algo::all_of(choices_.settings, [&model](const auto& setting) {
       return find_checker_param(model, setting.first) != nullptr;
     });
   }
@@ -114,7 +115,7 @@ class Planner {
 
   bool infer_by_key(Part part) {
     enum Kind : std::uint8_t { registers, counters, sets, kinds };
-    std::map<Datum, std::uint64_t> kind_of;
+    TreeMap<Datum, std::uint64_t> kind_of;
     for (const Op& op : part.history.operations) {
       const MicroOp& only = op.micro_ops.front();
       if (only.function == "increment") kind_of.emplace(only.key, counters);
@@ -170,7 +171,7 @@ class Planner {
   static bool has_operation(const Workload& model, const Part& part, const Misfit& misfit) {
     const std::vector<MicroOp>& all = part.history.operations[misfit.operation].micro_ops;
     return (model.has_transactions || all.size() == 1) &&
-           std::ranges::all_of(all, [&model](const MicroOp& each) {
+           algo::all_of(all, [&model](const MicroOp& each) {
              return model.find_function(each.function) != nullptr;
            });
   }
@@ -215,7 +216,7 @@ class Planner {
   void choose_reads(const Part& part, Settings& settings) {
     if (settings.contains("reads")) return;
     if (part.is_eventual) settings["reads"] = "final";
-    if (!part.is_eventual && std::ranges::none_of(part.history.operations, &Op::is_final)) return;
+    if (!part.is_eventual && algo::none_of(part.history.operations, &Op::is_final)) return;
     plan.notes.push_back(std::string("only final reads must be complete, because ") +
                          (part.is_eventual ? "a broadcast is eventually consistent"
                                            : "the history marks some as final") +

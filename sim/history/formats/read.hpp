@@ -8,19 +8,19 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/json.hpp"
 #include "sim/history/workload.hpp"
 
 namespace rejoin::sim::history::formats {
 
 // Parameters of a checker by name, as users write them.
-using Settings = std::map<std::string, std::string>;
+using Settings = TreeMap<std::string, std::string>;
 
 struct ReadOptions {
   const Workload* model = nullptr;  // if the user named one

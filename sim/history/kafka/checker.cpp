@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <limits>
 #include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::history::kafka {
 
@@ -34,14 +35,14 @@ struct Record {
 };
 
 struct Log {
-  std::map<Datum, Message> messages;
-  std::map<std::int64_t, Record> records;
+  TreeMap<Datum, Message> messages;
+  TreeMap<std::int64_t, Record> records;
   std::multimap<std::int64_t, Record> unpolled;  // acknowledged sends
   Record exhausted;  // the last final poll that named this key, with its offset, and got nothing
 };
 
 // By key: the last record that a client has sent or polled.
-using Positions = std::map<std::string, Record>;
+using Positions = TreeMap<std::string, Record>;
 struct Client {
   std::uint32_t session = 0;
   Positions sent{};
@@ -49,7 +50,7 @@ struct Client {
 };
 
 // A map of the history, by `to_plain` of its keys. The items of a list map to themselves.
-using Index = std::map<std::string, const Datum*>;
+using Index = TreeMap<std::string, const Datum*>;
 Index index_of(const Datum& datum) {
   Index out;
   const std::size_t width = datum.is_map() ? 2 : 1;
@@ -60,8 +61,8 @@ Index index_of(const Datum& datum) {
 }
 
 bool has_function(const Op& op, std::string_view function) {
-  return std::any_of(op.micro_ops.begin(), op.micro_ops.end(),
-                     [function](const MicroOp& each) { return each.function == function; });
+  return algo::any_of(op.micro_ops,
+                      [function](const MicroOp& each) { return each.function == function; });
 }
 
 std::string record_text(const Record& record) {
@@ -93,7 +94,7 @@ class Analysis {
  private:
   // A transaction with an unknown outcome has committed if a committed one polled any of its sends.
   void find_committed() {
-    std::map<std::pair<std::string, Datum>, const Op*> uncertain;
+    TreeMap<std::pair<std::string, Datum>, const Op*> uncertain;
     checking::Ops pollers;
     for (const Op& op : history_.operations) {
       if (op.outcome == Outcome::ok) pollers.push_back(&op);
@@ -251,8 +252,8 @@ class Analysis {
         // As in Jepsen, a client keeps its position only in the keys that it keeps.
         const Index kept = index_of(each.input);
         const auto is_dropped = [&kept](const auto& entry) { return !kept.contains(entry.first); };
-        std::erase_if(client.sent, is_dropped);
-        std::erase_if(client.polled, is_dropped);
+        algo::erase_if(client.sent, is_dropped);
+        algo::erase_if(client.polled, is_dropped);
       } else if (each.function == "crash") {
         client = {.session = op.session};
       }
@@ -402,10 +403,10 @@ class Analysis {
 
   const History& history_;
   checking::Findings findings_;
-  std::map<std::string, Log> logs_;
-  std::map<std::uint32_t, Client> clients_;
+  TreeMap<std::string, Log> logs_;
+  TreeMap<std::uint32_t, Client> clients_;
   std::vector<Dependency> dependencies_;
-  std::set<std::ptrdiff_t> proven_;  // the indices of operations: see find_committed
+  TreeSet<std::ptrdiff_t> proven_;  // the indices of operations: see find_committed
   const Op* last_send_ = nullptr;
   const Op* last_final_poll_ = nullptr;  // that succeeded, and names no offsets
   bool tried_final_poll_ = false;

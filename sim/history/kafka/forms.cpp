@@ -1,8 +1,8 @@
 // The inputs and outputs that the kafka checker accepts.
-#include <algorithm>
-#include <map>
 #include <string>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/kafka/checker.hpp"
 
 namespace rejoin::sim::history::kafka {
@@ -30,7 +30,7 @@ bool is_offset_or_nil(const Datum& offset) {
 
 bool is_batch(const Datum& batch, bool (*fits)(const Datum& offset)) {
   if (batch.kind() != Datum::Kind::list) return batch.is_nil();
-  return std::all_of(batch.items().begin(), batch.items().end(), [fits](const Datum& record) {
+  return algo::all_of(batch.items(), [fits](const Datum& record) {
     return record.kind() == Datum::Kind::list && record.items().size() == 2 &&
            fits(record.items()[0]);
   });
@@ -76,7 +76,7 @@ std::string form_problem(const MicroOp& micro_op, bool of_output) {
 }
 
 std::optional<Misfit> history_problem(const History& history) {
-  std::map<Datum, checking::Ops> senders;  // by key and value
+  TreeMap<Datum, checking::Ops> senders;  // by key and value
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
     const Op& op = history.operations[i];
     for (const MicroOp& send : op.micro_ops) {

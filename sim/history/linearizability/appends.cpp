@@ -4,6 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "model/tree_map.hpp"
+
 namespace rejoin::sim {
 
 namespace appends {
@@ -106,7 +108,7 @@ class Simplifier {
 
 // Sorted texts are the paths of a trie, so each distinct prefix is examined once.
 std::vector<Extension> extensions_of(const NumberedTexts& versions, const NumberedTexts& suffixes) {
-  std::set<std::uint64_t> lengths;
+  TreeSet<std::uint64_t> lengths;
   for (const auto& [suffix, number] : suffixes) lengths.insert(suffix.size());
   std::vector<Extension> out;
   std::uint64_t next = versions.size();

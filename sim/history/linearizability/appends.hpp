@@ -3,13 +3,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/linearizability/search.hpp"
 
 namespace rejoin::sim {
@@ -30,7 +29,7 @@ namespace rejoin::sim {
 }
 
 // Texts with the numbers 0 to size() - 1, in any order.
-using NumberedTexts = std::map<std::string_view, std::uint64_t>;
+using NumberedTexts = TreeMap<std::string_view, std::uint64_t>;
 
 // Every way to get from one of `versions` to a prefix of another by appending `suffixes`, none of
 // which is empty. The prefixes get the next numbers.
@@ -47,8 +46,8 @@ class Ancestry {
   [[nodiscard]] bool has_suffix(std::uint64_t suffix) const { return suffixes_.contains(suffix); }
 
  private:
-  std::set<std::uint64_t> versions_;
-  std::set<std::uint64_t> suffixes_;
+  TreeSet<std::uint64_t> versions_;
+  TreeSet<std::uint64_t> suffixes_;
 };
 
 // The same calls, with the same verdict, in a form that leaves the search fewer choices:

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/history/linearizability/configurations.hpp"
 #include "sim/history/linearizability/necessary.hpp"
 
@@ -38,7 +39,7 @@ class Search {
     Linearization out;
     while (returns_left_ != 0) {
       list_candidates();
-      const auto harmless = std::ranges::find_if(candidates_, [this](std::size_t i) {
+      const auto harmless = algo::find_if(candidates_, [this](std::size_t i) {
         return calls_[i].returned && is_harmless(calls_[i]);
       });
       if (harmless != candidates_.end()) {
@@ -78,7 +79,7 @@ class Search {
 
   // It changes only values that no remaining call reads, so it can come at once.
   [[nodiscard]] bool is_harmless(const MultiCall& call) const {
-    return std::ranges::all_of(call.leaves, [this](const auto& cell) {
+    return algo::all_of(call.leaves, [this](const auto& cell) {
       return readers_[cell.value] == 0 && readers_[state_[cell.key]] == 0;
     });
   }
@@ -92,7 +93,7 @@ class Search {
     for (const auto& cell : call.leaves) {
       const std::uint32_t old = state_[cell.key];
       if (old == cell.value) continue;
-      const auto own_reads = std::ranges::count(call.finds, old, &MultiCall::Cell::value);
+      const auto own_reads = algo::count(call.finds, old, &MultiCall::Cell::value);
       if (writers_[old] == 0 && readers_[old] > own_reads) return false;
       is_needed = is_needed || readers_[cell.value] != 0;
     }
@@ -198,8 +199,8 @@ bool has_impossible_register(const MultiHistory& history) {
       }
     }
   }
-  return std::ranges::any_of(
-      registers, [](const auto& calls) { return find_impossible_call(calls).has_value(); });
+  return algo::any_of(registers,
+                      [](const auto& calls) { return find_impossible_call(calls).has_value(); });
 }
 
 }  // namespace

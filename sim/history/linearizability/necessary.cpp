@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <limits>
-#include <map>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/linearizability/appends.hpp"
 
 namespace rejoin::sim {
@@ -23,7 +24,7 @@ class Marks {
     entries_.push_back({position, mark, version});
   }
   void prepare() {
-    std::ranges::stable_sort(entries_, {}, &Entry::position);
+    algo::stable_sort(entries_, {}, &Entry::position);
     for (std::size_t i = 1; i < entries_.size(); ++i) {
       Entry high = entries_[i - 1];
       Entry low = entries_[i];
@@ -121,7 +122,7 @@ class Conditions {
     if (call.kind == CallKind::mismatch) versions_[call.expected].absent.add(end, start);
   }
 
-  std::map<std::uint64_t, Version> versions_;
+  TreeMap<std::uint64_t, Version> versions_;
   Marks sightings_;  // like Version::present, for all versions
   Marks changes_;    // like Version::writes
 };

@@ -1,12 +1,12 @@
 #include "sim/history/linearizability/registers.hpp"
 
-#include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
 #include "model/text/value_excerpt.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/json.hpp"
 #include "sim/history/linearizability/appends.hpp"
 #include "sim/history/linearizability/search.hpp"
@@ -69,12 +69,12 @@ struct Register {
 
 Register register_of(const Rules& rules, const objects::Operations& operations) {
   Register out;
-  std::map<Datum, std::uint64_t> versions{{rules.initial, kAbsent}};
+  TreeMap<Datum, std::uint64_t> versions{{rules.initial, kAbsent}};
   const auto version_of = [&](const Datum& value) {
     return versions.try_emplace(rules.normal(value), versions.size()).first->second;
   };
   NumberedTexts suffixes;
-  std::map<std::uint32_t, std::size_t> last;  // by process: its latest call that returned
+  TreeMap<std::uint32_t, std::size_t> last;  // by process: its latest call that returned
   for (const Op* const op : operations) {
     Call call{.kind = kind_of(*op), .invoked = op->call};
     const bool succeeded = op->outcome == Outcome::ok;
@@ -177,8 +177,8 @@ class Explanation {
     const Datum value = sought_by(reader);
     const Datum normal = rules_.normal(value);
     objects::Operations begun = register_.failed;
-    std::erase_if(begun,
-                  [&reader](const Op* op) { return objects::completes_before(reader, *op); });
+    algo::erase_if(begun,
+                   [&reader](const Op* op) { return objects::completes_before(reader, *op); });
     for (const Op* const op : begun) {
       if (rules_.normal(value_of(*op)) == normal) return op;
     }
@@ -192,7 +192,7 @@ class Explanation {
       const bool is_part = kind_of(*op) == CallKind::append
                                ? value.as_text().find(part.as_text()) != std::string_view::npos
                                : value.as_text().starts_with(part.as_text());
-      if (is_part && std::ranges::none_of(register_.operations, is_same)) return op;
+      if (is_part && algo::none_of(register_.operations, is_same)) return op;
     }
     return nullptr;
   }
@@ -208,7 +208,7 @@ class Explanation {
                       ? "that write"
                       : "the write of " + value_text(part);
       unwritten += " was rejected";
-    } else if (std::ranges::any_of(register_.failed, [&](const Op* later) {
+    } else if (algo::any_of(register_.failed, [&](const Op* later) {
                  return rules_.normal(value_of(*later)) == rules_.normal(sought);
                })) {
       unwritten = sought.is_nil() ? "no delete had begun"
@@ -272,7 +272,7 @@ class Explanation {
     const auto is_append = [this](std::size_t i) {
       return register_.calls[i].kind == CallKind::append && i != witness_.breaker;
     };
-    auto appends = static_cast<std::size_t>(std::ranges::count_if(witness_.operations, is_append));
+    auto appends = static_cast<std::size_t>(algo::count_if(witness_.operations, is_append));
     if (appends > kAppendsShownMax) {
       add_note(out, "not shown: " + count_text(appends - kAppendsShownMax, "earlier append"));
     }
@@ -281,7 +281,7 @@ class Explanation {
       if (is_append(i) && appends-- > kAppendsShownMax) continue;
       shown.operations.push_back(i);
       add_evidence(out, *register_.operations[i], breaker_.end);
-      if (std::ranges::count(witness_.blind, i) != 0) {
+      if (algo::count(witness_.blind, i) != 0) {
         out.evidence.back().text += " (only the value that it wrote matters here)";
       }
     }
@@ -298,7 +298,7 @@ class Explanation {
     const Ancestry ancestry(found_by(register_.calls[witness_.breaker]).value_or(kAbsent),
                             register_.extensions);
     return ancestry.has_version(kAbsent) ||
-           std::ranges::any_of(register_.calls, [&ancestry](const Call& call) {
+           algo::any_of(register_.calls, [&ancestry](const Call& call) {
              const auto left = left_by(call);
              return left && ancestry.has_version(*left);
            });
@@ -307,7 +307,7 @@ class Explanation {
   // Whether the breaker found a value that only later operations wrote, and may have come first.
   [[nodiscard]] bool is_before_all_changes() const {
     const Datum found = rules_.normal(sought_by(breaker_));
-    return found != rules_.initial && std::ranges::none_of(register_.operations, [&](const Op* op) {
+    return found != rules_.initial && algo::none_of(register_.operations, [&](const Op* op) {
              if (op == &breaker_ || objects::completes_before(breaker_, *op)) return false;
              const bool is_write =
                  kind_of(*op) != CallKind::read && kind_of(*op) != CallKind::mismatch;
@@ -401,7 +401,7 @@ std::string initial_value_hint(const History& history, const Datum& value) {
   if (history.place == History::Place::request) return start + "set `initial` to that value";
   const auto is_plain = [](char c) { return is_alnum(c) || c == '-' || c == '_' || c == '.'; };
   constexpr std::size_t kShownMax = 40;
-  const bool is_word = text.size() <= kShownMax && std::ranges::all_of(text, is_plain);
+  const bool is_word = text.size() <= kShownMax && algo::all_of(text, is_plain);
   return start + "pass --set initial=" + (is_word ? text : "VALUE");
 }
 

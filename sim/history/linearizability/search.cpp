@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <limits>
-#include <map>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/linearizability/appends.hpp"
 #include "sim/history/linearizability/configurations.hpp"
 #include "sim/history/linearizability/necessary.hpp"
@@ -97,7 +98,7 @@ class Search {
   std::vector<bool> taken_;                    // by item
   std::vector<std::uint32_t> first_of_alike_;  // by Item::alike: an entry
   // By content and suffix: the content after an append.
-  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> extended_;
+  TreeMap<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> extended_;
   std::uint64_t returns_left_ = 0;
   std::uint32_t mismatches_left_ = 0;
   bool has_unknown_ = false;
@@ -140,7 +141,7 @@ void Search::count(const Item& item, bool comes) {
 // written over it at once. A delete may be what a read of nothing saw, and any change may be what
 // a mismatch saw.
 void Search::add_items(std::span<const Call> calls, Extensions extensions) {
-  std::map<std::uint64_t, std::uint32_t> slots{{kAbsent, kEmpty}};
+  TreeMap<std::uint64_t, std::uint32_t> slots{{kAbsent, kEmpty}};
   slots_.resize(1);
   const auto slot_of = [&](std::uint64_t version) {
     const auto next = static_cast<std::uint32_t>(slots_.size());
@@ -187,7 +188,7 @@ void Search::add_items(std::span<const Call> calls, Extensions extensions) {
 }
 
 void Search::add_order(std::span<const Call> calls) {
-  if (std::none_of(calls.begin(), calls.end(), [](const Call& call) { return call.after; })) return;
+  if (algo::none_of(calls, [](const Call& call) { return call.after; })) return;
   std::vector<std::uint32_t> places(calls.size(), kNoIndex);
   for (std::uint32_t i = 0; i < items_.size(); ++i) places[items_[i].call] = i;
   for (Item& item : items_) {
@@ -203,7 +204,7 @@ void Search::find_alike() {
   for (const Item& item : items_) {
     if (item.after != kNoIndex) is_followed[item.after] = true;
   }
-  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> kinds;
+  TreeMap<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> kinds;
   for (std::uint32_t i = 0; i < items_.size(); ++i) {
     Item& item = items_[i];
     if (item.leaves == kAny || slots_[item.leaves].writers < 2 || is_followed[i]) continue;
@@ -225,7 +226,7 @@ void Search::add_entries(std::span<const Call> calls) {
     events.push_back({call.invoked, false, i});
     if (call.returned) events.push_back({*call.returned, true, i});
   }
-  std::stable_sort(events.begin(), events.end(), [](const Event& a, const Event& b) {
+  algo::stable_sort(events, [](const Event& a, const Event& b) {
     return a.position != b.position ? a.position < b.position : a.returns < b.returns;
   });
   // In order of invocation, what has taken effect is a run of ones with a ragged end.
@@ -454,7 +455,7 @@ Linearization check_and_search(std::span<const Call> calls, const SearchLimits& 
 
 Linearization linearize(std::span<const Call> calls, const SearchLimits& limits,
                         Extensions extensions) {
-  const bool is_plain = std::none_of(calls.begin(), calls.end(), [](const Call& call) {
+  const bool is_plain = algo::none_of(calls, [](const Call& call) {
     return call.kind == CallKind::append || call.kind == CallKind::mismatch;
   });
   if (is_plain) return check_and_search(calls, limits, {});

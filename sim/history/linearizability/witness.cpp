@@ -1,12 +1,12 @@
 // Why a history is not linearizable: the shortest prefix that is not, made as small as it can be.
 #include <algorithm>
 #include <limits>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/linearizability/appends.hpp"
 #include "sim/history/linearizability/search.hpp"
 
@@ -23,7 +23,7 @@ std::vector<std::uint64_t> overwritten_until(std::span<const Call> calls) {
   for (const Call& call : calls) {
     if (left_by(call) && call.returned) changes.emplace_back(*call.returned, call.invoked);
   }
-  std::stable_sort(changes.begin(), changes.end());
+  algo::stable_sort(changes);
   for (std::size_t i = 1; i < changes.size(); ++i) {
     changes[i].second = std::max(changes[i].second, changes[i - 1].second);
   }
@@ -44,7 +44,7 @@ class Writers {
   }
   void keep(const Call& call) { first_kept_ = std::min(first_kept_, call.invoked); }
   void sort() {
-    std::stable_sort(removed_.begin(), removed_.end());
+    algo::stable_sort(removed_);
     for (std::size_t i = 1; i < removed_.size(); ++i) {
       removed_[i].second = std::max(removed_[i].second, removed_[i - 1].second);
     }
@@ -116,8 +116,8 @@ class Part {
   // Without those from `first` on, `count` of them, and without the reads that these explain.
   [[nodiscard]] std::vector<Piece> without(const std::vector<Piece>& kept, std::size_t first,
                                            std::size_t count) const {
-    std::map<std::uint64_t, Writers> writers;
-    std::map<std::uint64_t, Writers> suffixes;
+    TreeMap<std::uint64_t, Writers> writers;
+    TreeMap<std::uint64_t, Writers> suffixes;
     Writers changes;  // of any version
     const std::size_t end = std::min(first + count, kept.size());
     for (std::size_t at = 0; at < kept.size(); ++at) {
@@ -132,7 +132,7 @@ class Part {
     for (auto& [version, each] : writers) each.sort();
     for (auto& [suffix, each] : suffixes) each.sort();
     changes.sort();
-    const std::map<std::uint64_t, std::uint64_t> built = built_on_removed(writers, suffixes);
+    const TreeMap<std::uint64_t, std::uint64_t> built = built_on_removed(writers, suffixes);
     std::vector<Piece> out;
     for (std::size_t at = 0; at < kept.size(); ++at) {
       if (at >= first && at < end) continue;
@@ -166,15 +166,15 @@ class Part {
 
   // The versions that appends may have built with the help of a removed call, each with the first
   // invocation of such a call.
-  [[nodiscard]] std::map<std::uint64_t, std::uint64_t> built_on_removed(
-      const std::map<std::uint64_t, Writers>& writers,
-      const std::map<std::uint64_t, Writers>& suffixes) const {
-    const auto first_removed = [](const std::map<std::uint64_t, Writers>& all, std::uint64_t id) {
+  [[nodiscard]] TreeMap<std::uint64_t, std::uint64_t> built_on_removed(
+      const TreeMap<std::uint64_t, Writers>& writers,
+      const TreeMap<std::uint64_t, Writers>& suffixes) const {
+    const auto first_removed = [](const TreeMap<std::uint64_t, Writers>& all, std::uint64_t id) {
       const auto at = all.find(id);
       return at != all.end() && at->second.any_removed() ? at->second.first_removed()
                                                          : kNeverReturned;
     };
-    std::map<std::uint64_t, std::uint64_t> out;
+    TreeMap<std::uint64_t, std::uint64_t> out;
     for (const Extension& each : extensions_) {
       std::uint64_t since =
           std::min(first_removed(writers, each.from), first_removed(suffixes, each.suffix));
@@ -210,9 +210,9 @@ class Part {
   std::span<const Call> calls_;
   SearchLimits limits_;
   Extensions extensions_;
-  std::vector<std::uint64_t> overwritten_;          // by call
-  std::map<std::uint64_t, std::uint64_t> writers_;  // how many left a version
-  bool ordered_ = false;                            // some call has `after`
+  std::vector<std::uint64_t> overwritten_;         // by call
+  TreeMap<std::uint64_t, std::uint64_t> writers_;  // how many left a version
+  bool ordered_ = false;                           // some call has `after`
   bool has_appends_ = false;
   std::uint64_t until_ = 0;
   std::uint64_t work_ = 0;
@@ -322,7 +322,7 @@ class Conflict {
       return other.kind != CallKind::mismatch &&
              !ancestry.has_version(left_by(other).value_or(other.version));
     };
-    const auto shown = std::ranges::find_if(witness_.operations, replaces_it);
+    const auto shown = algo::find_if(witness_.operations, replaces_it);
     if (shown != witness_.operations.end()) return replacement(*shown);
     for (std::size_t k = calls_.size(); k-- > 0;) {
       if (replaces_it(k)) return replacement(k);
@@ -385,7 +385,7 @@ Witness find_witness(std::span<const Call> calls, const SearchLimits& limits,
     if (calls[i].returned) returns.push_back(i);
   }
   CHECK_THAT(!returns.empty());
-  std::stable_sort(returns.begin(), returns.end(), [&](std::size_t a, std::size_t b) {
+  algo::stable_sort(returns, [&](std::size_t a, std::size_t b) {
     return *calls[a].returned < *calls[b].returned;
   });
   // Prefixes of a linearizable history are linearizable, so the first that is not can be bisected.
@@ -421,7 +421,7 @@ Witness find_witness(std::span<const Call> calls, const SearchLimits& limits,
     latest = returned;
     out.breaker = piece.call;
   }
-  std::stable_sort(kept.begin(), kept.end(), [&](const Piece& a, const Piece& b) {
+  algo::stable_sort(kept, [&](const Piece& a, const Piece& b) {
     return calls[a.call].invoked < calls[b.call].invoked;
   });
   // Several calls can return at one position. The breaker is one that the witness needs, and if

@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/findings.hpp"
 #include "sim/history/linearizability/registers.hpp"
 
@@ -39,7 +40,7 @@ struct Hold {
       return each.second != Duration() &&
              time - std::max(each.first->called, renewal->called) >= each.second;
     };
-    return is_over({renewal, lease}) || std::ranges::any_of(pending, is_over);
+    return is_over({renewal, lease}) || algo::any_of(pending, is_over);
   }
 };
 
@@ -64,8 +65,8 @@ class LockCheck {
 
   void run(const checking::Ops& ops) {
     for (const Op* const op : ops) follow(*op);
-    std::stable_sort(holds_.begin(), holds_.end(),
-                     [](const Hold& a, const Hold& b) { return a.acquire->end < b.acquire->end; });
+    algo::stable_sort(holds_,
+                      [](const Hold& a, const Hold& b) { return a.acquire->end < b.acquire->end; });
     for (const Hold& hold : holds_) earlier_.push_back(count_earlier(hold));
     const std::size_t before = findings_.report.violations.size();
     check_updates();
@@ -168,7 +169,7 @@ class LockCheck {
   // nothing may release the lock of one that timed out.
   Owner& releaser(Owner& owner) {
     if (owner.is_named || owner.releasable != 0 || owner.hold) return owner;
-    std::erase_if(interrupted_, [](const Owner* each) {
+    algo::erase_if(interrupted_, [](const Owner* each) {
       return each->releasable == 0 || each->last->outcome != Outcome::unknown;
     });
     for (Owner* const each : interrupted_) {
@@ -240,7 +241,7 @@ class LockCheck {
       const bool rises = i == 0 || holds_[i].token > holds_[highest.back()].token;
       highest.push_back(rises ? i : highest.back());
     }
-    std::map<Datum, std::size_t> first_with;
+    TreeMap<Datum, std::size_t> first_with;
     for (std::size_t i = 0; i < holds_.size(); ++i) {
       const Hold& hold = holds_[i];
       if (hold.token.is_nil()) continue;
@@ -259,10 +260,10 @@ class LockCheck {
   }
 
   void check_updates() {
-    std::map<Datum, std::uint64_t> origins;
+    TreeMap<Datum, std::uint64_t> origins;
     for (const Update& update : updates_) ++origins[written_by(*update.write)];
     ++origins[registers::initial_value(history_, params_)];
-    std::map<Datum, const Update*> based_on;
+    TreeMap<Datum, const Update*> based_on;
     for (Update& update : updates_) {
       const Datum value = written_by(*update.write);
       update.was_applied =
@@ -346,13 +347,13 @@ class LockCheck {
   std::string key_;
   std::string name_;
   bool is_exclusive_;
-  std::map<std::pair<bool, Datum>, Owner> owners_;  // by name (true) or by process (false)
-  std::map<std::uint32_t, Owner*> by_process_;
+  TreeMap<std::pair<bool, Datum>, Owner> owners_;  // by name (true) or by process (false)
+  TreeMap<std::uint32_t, Owner*> by_process_;
   std::vector<Owner*> interrupted_;  // by an operation with an unknown outcome
   std::vector<Hold> holds_;
   std::vector<std::size_t> earlier_;  // by hold: see count_earlier
   std::vector<Update> updates_;
-  std::set<Datum> seen_;  // by reads
+  TreeSet<Datum> seen_;  // by reads
 };
 
 std::string input_problem(const MicroOp& micro_op) {
@@ -419,7 +420,7 @@ Report check_locks(const History& history, const Params& params) {
   const auto has_lease = [](const Op& op) {
     return !member_of(op.micro_ops.front().input, "lease").is_nil();
   };
-  if (!params.get<bool>("owners") && std::ranges::any_of(history.operations, has_lease)) {
+  if (!params.get<bool>("owners") && algo::any_of(history.operations, has_lease)) {
     return {.undecided = "leases cannot be checked with `owners: false`"};
   }
   for (const auto& [key, ops] : checking::ops_by_key(history)) {

@@ -1,17 +1,17 @@
 #include "sim/history/transactions/accesses.hpp"
 
 #include <algorithm>
-#include <map>
 #include <numeric>
 #include <string_view>
 
 #include "model/flat_map.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::history::transactions {
 
 Accesses::Accesses(const History& history) {
   FlatMap<std::uint32_t> integer_keys;  // these hold the number of a key plus 1
-  std::map<Datum, std::uint32_t> other_keys;
+  TreeMap<Datum, std::uint32_t> other_keys;
   std::vector<Access> found;
   std::vector<std::uint32_t> keys;
   std::size_t micro_ops = 0;

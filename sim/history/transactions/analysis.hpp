@@ -4,11 +4,11 @@
 #include <array>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/transactions/accesses.hpp"
 #include "sim/history/transactions/dependencies.hpp"
 #include "sim/history/transactions/models.hpp"
@@ -125,7 +125,7 @@ class Analysis {
 [[nodiscard]] Diagram::Item diagram_item(const History& history, const Op& op);
 
 // A violation with these transactions as its evidence, dated by the last of them.
-[[nodiscard]] Violation violation_among(const History& history, const std::set<std::uint32_t>& ops,
+[[nodiscard]] Violation violation_among(const History& history, const TreeSet<std::uint32_t>& ops,
                                         const std::string& code, const std::string& says);
 // For a history without other anomalies. In fractured_reads.cpp.
 [[nodiscard]] std::optional<Violation> find_fractured_read(Analysis& analysis,

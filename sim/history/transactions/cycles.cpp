@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin::sim::history::transactions {
@@ -158,7 +159,7 @@ class Search {
     } else if (!ids.empty()) {
       nonadjacent = shortest(ids, Walks::nonadjacent);
       // The first search can have missed a G-single only for lack of budget.
-      if (std::count_if(nonadjacent.edges.begin(), nonadjacent.edges.end(), is_rw) == 1) {
+      if (algo::count_if(nonadjacent.edges, is_rw) == 1) {
         if (single.edges.empty()) single.edges = nonadjacent.edges;
         nonadjacent.edges.clear();
       }
@@ -217,7 +218,7 @@ class Search {
     }
 
     if (walks == Walks::single) {
-      std::erase_if(ids, [&](std::uint32_t id) {
+      algo::erase_if(ids, [&](std::uint32_t id) {
         return has_cycle[component[subgraph.number_of(graph_.edges()[id].from)]] != 0;
       });
     } else if (best.edges.empty()) {

@@ -6,10 +6,11 @@
 // Consistency", 2019). A list shows directly whether it has an append.
 #include <algorithm>
 #include <functional>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/transactions/analysis.hpp"
 
 namespace rejoin::sim::history::transactions {
@@ -112,7 +113,7 @@ class FractureSearch {
     const std::uint32_t source = sources_[reason.read];
     if (analysis_.has_lists) {
       const std::span<const Datum> items = accesses_[reason.read].value().items();
-      if (std::ranges::find(items, accesses_[reason.write].value()) != items.end()) return true;
+      if (algo::find(items, accesses_[reason.write].value()) != items.end()) return true;
     } else if (source != kNone) {
       if (source != reason.writer) add_order(reason.writer, source, reason);
       return true;
@@ -148,7 +149,7 @@ class FractureSearch {
   }
 
   [[nodiscard]] Violation violation(const std::vector<std::uint32_t>& ids) const {
-    std::set<std::uint32_t> ops;
+    TreeSet<std::uint32_t> ops;
     for (const std::uint32_t id : ids) {
       ops.insert({reasons_[id].writer, accesses_[reasons_[id].sight].op});
     }

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim::history::transactions {
 
 namespace likely_cycle {
@@ -65,24 +67,24 @@ class Explainer {
   [[nodiscard]] bool precedes(std::uint32_t writer, const Observations::Version& later) const {
     const auto chain_of = [&](std::uint32_t op) {
       std::vector<std::uint32_t> chain;
-      for (; op != kNone && std::ranges::count(chain, op) == 0; op = replaced_by(later.key, op))
+      for (; op != kNone && algo::count(chain, op) == 0; op = replaced_by(later.key, op))
         chain.push_back(op);
       return chain;
     };
     const auto is_in = [&](const std::vector<std::uint32_t>& chain, std::uint32_t access) {
       const std::uint32_t op = analysis_.accesses[access].op;
       const Observations::Version* const own = version(later.key, op);
-      return own != nullptr && own->access == access && std::ranges::count(chain, op) != 0;
+      return own != nullptr && own->access == access && algo::count(chain, op) != 0;
     };
     const std::vector<std::uint32_t> first = chain_of(writer);
     const std::vector<std::uint32_t> second = chain_of(later.op);
     const auto replaces_initial = [&](const Observations::Read& read) {
       return read.key == later.key && read.op == first.back() && read.writer == kNone;
     };
-    return std::ranges::count(second, writer) != 0 ||
+    return algo::count(second, writer) != 0 ||
            (first.back() != second.back() &&
-            std::ranges::any_of(analysis_.observations.reads, replaces_initial)) ||
-           std::ranges::any_of(refutation_.choices, [&](const Refutation::Choice& each) {
+            algo::any_of(analysis_.observations.reads, replaces_initial)) ||
+           algo::any_of(refutation_.choices, [&](const Refutation::Choice& each) {
              return is_in(first, each.earlier) && is_in(second, each.later);
            });
   }
@@ -119,7 +121,7 @@ class Explainer {
 };
 
 std::string name_of(const std::vector<Dependency>& edges) {
-  const auto count = [&edges](Dependency kind) { return std::ranges::count(edges, kind); };
+  const auto count = [&edges](Dependency kind) { return algo::count(edges, kind); };
   Shape shape = count(Dependency::wr) == 0 ? Shape::g0 : Shape::g1c;
   if (count(Dependency::rw) != 0)
     shape = count(Dependency::rw) == 1 ? Shape::single : Shape::nonadjacent;
@@ -138,7 +140,7 @@ void add_likely_cycle(Violation& violation, const Analysis& analysis,
                       const std::vector<std::uint32_t>& originals,
                       const std::vector<Refutation>& refutations, Order order) {
   const auto reversals = [&analysis](const Refutation* each) {
-    return std::ranges::count_if(each->choices, [&analysis](const Refutation::Choice& choice) {
+    return algo::count_if(each->choices, [&analysis](const Refutation::Choice& choice) {
       return analysis.accesses[choice.earlier].op > analysis.accesses[choice.later].op;
     });
   };
@@ -146,7 +148,7 @@ void add_likely_cycle(Violation& violation, const Analysis& analysis,
   std::vector<const Refutation*> candidates;
   candidates.reserve(refutations.size());
   for (const Refutation& each : refutations) candidates.push_back(&each);
-  std::ranges::stable_sort(candidates, {}, reversals);
+  algo::stable_sort(candidates, {}, reversals);
   candidates.resize(std::min(candidates.size(), kTriesMax));
   for (const Refutation* const each : candidates) {
     const likely_cycle::Explainer explainer(analysis, *each, order);

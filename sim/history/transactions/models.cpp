@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 
@@ -105,7 +106,7 @@ tl::expected<Models, std::string> parse_models(std::string_view text) {
       out.clear();
       break;
     }
-    if (std::find(out.begin(), out.end(), model) == out.end()) out.push_back(model);
+    if (algo::find(out, model) == out.end()) out.push_back(model);
   }
   if (!out.empty()) return out;
   return tl::unexpected(problem + "; choose from " + join(all_models(), ", ", &Model::name));

@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/flat_map.hpp"
 #include "sim/history/transactions/acyclic_graph.hpp"
 #include "sim/history/transactions/dependencies.hpp"
@@ -246,7 +247,7 @@ class Search {
     Choice& choice = choices_[id];
     for (; !choice.watchers.empty(); choice.watchers.pop_back()) {
       const Ids& set = learned_[choice.watchers.back()];
-      const auto other = std::find_if(set.begin(), set.end(), [&](std::uint32_t each) {
+      const auto other = algo::find_if(set, [&](std::uint32_t each) {
         ++graph_.steps;
         return each != id && choices_[each].made_at == 0;
       });

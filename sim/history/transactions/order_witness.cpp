@@ -1,11 +1,12 @@
 // Reduces a history that has no valid order to a few transactions that have none either.
 #include <algorithm>
 #include <numeric>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/transactions/analysis.hpp"
 #include "sim/history/transactions/likely_cycle.hpp"
 
@@ -82,8 +83,8 @@ std::vector<Ids> components_of(const Part& part) {
   for (const auto& version : part.observations.versions) connect(version.key, version.op);
   std::vector<Ids> out(parents.size());
   for (std::uint32_t op = 0; op < parents.size(); ++op) out[root_of(op)].push_back(op);
-  std::erase_if(out, [](const Ids& each) { return each.empty(); });
-  std::ranges::stable_sort(out, {}, [](const Ids& each) { return each.size(); });
+  algo::erase_if(out, [](const Ids& each) { return each.empty(); });
+  algo::stable_sort(out, {}, [](const Ids& each) { return each.size(); });
   return out;
 }
 
@@ -105,7 +106,7 @@ OrderResult search_components(const Analysis& analysis, OrderQuery query) {
   OrderResult out{.answer = query.order == Order::data ? Answer::exists : Answer::undecided};
   std::uint64_t steps_left = query.steps_max;
   for (std::size_t i = 0; i < batches.size(); ++i) {
-    std::ranges::stable_sort(batches[i]);
+    algo::stable_sort(batches[i]);
     const Part part = whole.only(batches[i]);
     query.steps_max = steps_left / (batches.size() - i);
     const OrderResult result = search_order(part.history, part.observations, query);
@@ -136,7 +137,7 @@ class Reducer {
   // After the suspect's component and a window, it removes halves, quarters and so on.
   void reduce(std::uint32_t suspect) {
     for (const Ids& each : components_of(part)) {
-      const auto place = std::ranges::find(each, suspect);
+      const auto place = algo::find(each, suspect);
       if (place == each.end()) continue;
       if (each.size() < size() && keep_only(each))
         suspect = static_cast<std::uint32_t>(place - each.begin());
@@ -232,14 +233,14 @@ Violation order_violation(const Analysis& analysis, OrderQuery query, std::uint3
   order_witness::Reducer reducer(analysis, query);
   reducer.reduce(suspect);
   const order_witness::Part& part = reducer.part;
-  std::set<std::uint32_t> ops(part.originals.begin(), part.originals.end());
+  TreeSet<std::uint32_t> ops(part.originals.begin(), part.originals.end());
   for (const auto& read : part.observations.reads) ops.insert(analysis.accesses[read.access].op);
   Violation out = violation_among(
       analysis.history, ops, "no-valid-order",
       "no order of the writes explains the reads of " + count_text(ops.size(), "transaction"));
   if (ops.size() > kShownMax) return out;
   query.explains = true;
-  std::set<std::string> cases;
+  TreeSet<std::string> cases;
   const std::vector<Refutation> refutations =
       search_order(part.history, part.observations, query).refutations;
   add_likely_cycle(out, analysis, part.originals, refutations, query.order);

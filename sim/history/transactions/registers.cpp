@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/history/transactions/analysis.hpp"
 #include "sim/history/transactions/checker.hpp"
 
@@ -184,7 +185,7 @@ class RegisterChecker {
         const std::uint32_t done = running_.front().second;
         std::pop_heap(running_.begin(), running_.end());
         running_.pop_back();
-        std::erase_if(frontier_, [&](std::uint32_t each) {
+        algo::erase_if(frontier_, [&](std::uint32_t each) {
           return completed_before(op_of(each), op_of(done).call, order) ||
                  footprints_[each].last().version == footprints_[done].last().version;
         });
@@ -254,7 +255,7 @@ class RegisterChecker {
       const std::vector<std::uint32_t> cycle = version_cycle(stage);
       if (cycle.empty()) continue;
       report_versions(cycle);
-      std::erase_if(precedences_, [stage](const Precedence& each) { return each.stage == stage; });
+      algo::erase_if(precedences_, [stage](const Precedence& each) { return each.stage == stage; });
     }
   }
 

@@ -5,7 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/transactions/analysis.hpp"
 #include "sim/history/transactions/cycles.hpp"
 
@@ -75,13 +77,13 @@ void add_models(Violation& violation, const Models& wanted, const Strength& rule
   for (const Model& model : all_models()) {
     if (!model.strength.includes(ruled_out)) continue;
     append_item(all, model.name, ",");
-    if (std::find(wanted.begin(), wanted.end(), &model) != wanted.end()) {
+    if (algo::find(wanted, &model) != wanted.end()) {
       asked.emplace_back(model.name);
     }
     const auto is_weaker = [&](const Model* other) {
       return model.strength.includes(other->strength);
     };
-    if (std::any_of(minimal.begin(), minimal.end(), is_weaker)) continue;
+    if (algo::any_of(minimal, is_weaker)) continue;
     minimal.push_back(&model);
     weakest.emplace_back(model.name);
   }
@@ -162,8 +164,8 @@ std::string cycle_text(const Diagram& diagram) {
 // A transaction that both saw and missed another one has a fractured read.
 Strength weakest_against(const Analysis& analysis, const Cycle& cycle, Strength otherwise) {
   if (cycle.edges.size() != 2 || cycle.order != Order::data) return otherwise;
-  const auto saw = std::ranges::find(cycle.edges, Dependency::wr, &Edge::kind);
-  const auto missed = std::ranges::find(cycle.edges, Dependency::rw, &Edge::kind);
+  const auto saw = algo::find(cycle.edges, Dependency::wr, &Edge::kind);
+  const auto missed = algo::find(cycle.edges, Dependency::rw, &Edge::kind);
   if (saw == cycle.edges.end() || missed == cycle.edges.end()) return otherwise;
   if (missed->inference != kNone &&
       analysis.inferences[missed->inference].basis != Inference::Basis::writes_follow_reads)
@@ -235,7 +237,7 @@ Diagram::Item diagram_item(const History& history, const Op& op) {
   return item;
 }
 
-Violation violation_among(const History& history, const std::set<std::uint32_t>& ops,
+Violation violation_among(const History& history, const TreeSet<std::uint32_t>& ops,
                           const std::string& code, const std::string& says) {
   const Op* last = &history.operations[*ops.begin()];
   for (const std::uint32_t index : ops) {
@@ -257,7 +259,7 @@ Report Analysis::finish(const Orders& orders) {
   for (const Op& op : history.operations) {
     const auto is_read = [](const MicroOp& each) { return each.function == "read"; };
     if (op.outcome != Outcome::ok) continue;
-    if (std::any_of(op.micro_ops.begin(), op.micro_ops.end(), is_read)) ++out.checked;
+    if (algo::any_of(op.micro_ops, is_read)) ++out.checked;
   }
 
   // A valid order makes the search for cycles unnecessary. Without one, a cycle explains more.
@@ -275,14 +277,14 @@ Report Analysis::finish(const Orders& orders) {
 
 Analysis::Orders Analysis::search_orders(std::uint64_t search_steps) const {
   Orders out;
-  if (std::ranges::any_of(cases_, [](const Cases& each) { return each.count != 0; })) return out;
+  if (algo::any_of(cases_, [](const Cases& each) { return each.count != 0; })) return out;
   const std::uint64_t scale = std::max<std::uint64_t>(history.operations.size() / 100'000, 1);
   search_steps = std::min(search_steps, UINT64_MAX / scale) * scale;
   Models proven;
   // The strongest first, because its order is valid for the others too.
   for (auto model = all_models().rbegin(); model != all_models().rend(); ++model) {
     const Strength& strength = model->strength;
-    if (std::ranges::count(models, &*model) == 0 || strength.shape < Shape::single) continue;
+    if (algo::count(models, &*model) == 0 || strength.shape < Shape::single) continue;
     // In lists, only the order of unread appends is open, and it matters only with snapshots.
     if (any_includes(proven, strength) || (has_lists && strength.shape != Shape::nonadjacent))
       continue;
@@ -308,10 +310,9 @@ Analysis::Orders Analysis::search_orders(std::uint64_t search_steps) const {
     }
   }
   // The search leaves reads of a transaction's own writes to the anomaly `internal`.
-  out.prove_all = !assumes_more && any_includes(proven, forbidden_by(Anomaly::internal)) &&
-                  std::ranges::all_of(models, [&](const Model* each) {
-                    return any_includes(proven, each->strength);
-                  });
+  out.prove_all =
+      !assumes_more && any_includes(proven, forbidden_by(Anomaly::internal)) &&
+      algo::all_of(models, [&](const Model* each) { return any_includes(proven, each->strength); });
   return out;
 }
 

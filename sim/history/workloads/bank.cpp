@@ -1,12 +1,13 @@
 // Transfers between accounts, after jepsen.tests.bank: every read must show the same total.
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/convergence/sums.hpp"
 #include "sim/history/findings.hpp"
 #include "sim/history/workload.hpp"
@@ -126,7 +127,7 @@ class Audit {
     const auto says_nothing = [needs_balances](const Op* read) {
       return needs_balances && read->micro_ops.front().output.is_nil();
     };
-    if (std::ranges::all_of(reads, says_nothing)) return;
+    if (algo::all_of(reads, says_nothing)) return;
     checking::sort_by_completion(reads);
     findings_.report.checked += reads.size();
     open_accounts(reads);
@@ -135,7 +136,7 @@ class Audit {
         transfers.empty() ? has_transfers : checking::completes_before(*reads[0], *transfers[0]);
     const bool knows_opening = is_run_ || starts_with_read;
     record(transfers, &Op::call, &Account::invoked);
-    std::erase_if(transfers, [](const Op* op) { return op->outcome != Outcome::ok; });
+    algo::erase_if(transfers, [](const Op* op) { return op->outcome != Outcome::ok; });
     checking::sort_by_completion(transfers);
     record(transfers, &Op::end, &Account::acknowledged);
     bool has_final = false;
@@ -252,7 +253,7 @@ class Audit {
   bool is_run_;
   Money total_ = 0;
   bool allows_negative_ = false;
-  std::map<std::string, Account> accounts_;  // by `to_plain`, since JSON's keys are texts
+  TreeMap<std::string, Account> accounts_;  // by `to_plain`, since JSON's keys are texts
 };
 
 Report check_bank(const History& history, const Params& params) {

@@ -1,13 +1,14 @@
 // Counters: Jepsen's counter checker, and Maelstrom's g-counter and pn-counter workloads.
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/convergence/final_reads.hpp"
 #include "sim/history/convergence/sums.hpp"
 
@@ -122,13 +123,13 @@ class CounterChecker final : public convergence::Checker {
       increments_.push_back(op);
       invoked.add(*op, op->call);
     }
-    std::stable_sort(ends.begin(), ends.end());
+    algo::stable_sort(ends);
     Ledger acknowledged;
     for (const auto& [moment, index] : ends) {
       acknowledged.add(*increments_[static_cast<std::size_t>(index)], moment);
     }
     // By process: its increments that ended at the moment of its latest one.
-    std::map<std::uint32_t, Totals> just_acknowledged;
+    TreeMap<std::uint32_t, Totals> just_acknowledged;
     for (const Op* const op : object.operations) {
       if (op->outcome != Outcome::ok) continue;
       Totals& own = just_acknowledged[op->process];

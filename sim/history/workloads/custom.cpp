@@ -1,8 +1,8 @@
 // Operations that a scenario defines. Only the user's checker knows what they mean.
-#include <algorithm>
 #include <memory>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/history/custom_mix.hpp"
 
 namespace rejoin::sim::history::custom {
@@ -19,7 +19,7 @@ class MixGenerator final : public Generator {
 };
 
 Report count_answers(const History& history, const Params& /*params*/) {
-  const auto answers = std::ranges::count(history.operations, Outcome::ok, &Op::outcome);
+  const auto answers = algo::count(history.operations, Outcome::ok, &Op::outcome);
   return {.checked = static_cast<std::uint64_t>(answers),
           .why_unchecked = "no custom operation succeeded"};
 }

@@ -2,19 +2,20 @@
 // Maelstrom's client, which keeps the assigned keys and their offsets. The checker is in kafka/.
 #include <algorithm>
 #include <limits>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/kafka/checker.hpp"
 #include "sim/history/workload.hpp"
 
 namespace rejoin::sim::history::kafka {
 namespace {
 
-using Offsets = std::map<std::string, std::int64_t>;  // by key
+using Offsets = TreeMap<std::string, std::int64_t>;  // by key
 
 constexpr std::int64_t kKeysMax = 1000;
 // One poll in so many is replaced by an assignment, or by a crash and an assignment.
@@ -175,8 +176,8 @@ class KafkaGenerator final : public Generator {
       if (!consumer.remaining.contains(key)) continue;
       if (raise_offset(consumer.remaining, key, offset_after(offset))) consumer.idle_polls = 0;
     }
-    std::erase_if(consumer.remaining,
-                  [this](const auto& entry) { return entry.second > ends_[entry.first]; });
+    algo::erase_if(consumer.remaining,
+                   [this](const auto& entry) { return entry.second > ends_[entry.first]; });
   }
 
   std::int64_t writes_per_key_;
@@ -184,7 +185,7 @@ class KafkaGenerator final : public Generator {
   std::vector<ActiveKey> active_;
   Offsets ends_;     // of every key that was sent to: the highest acknowledged offset, or -1
   Offsets lagging_;  // the same, until a poll returns it
-  std::map<std::uint32_t, Consumer> consumers_;  // by client
+  TreeMap<std::uint32_t, Consumer> consumers_;  // by client
 };
 
 std::string params_problem(const Params& params) {

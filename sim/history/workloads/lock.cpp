@@ -1,10 +1,10 @@
 // Locks, with optional leases, fencing tokens and a value that each lock protects.
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/linearizability/registers.hpp"
 #include "sim/history/locks/checker.hpp"
 
@@ -87,8 +87,8 @@ class LockGenerator final : public Generator {
 
   std::uint64_t locks_;
   std::int64_t lease_ms_;
-  std::vector<std::string> steps_;           // the functions that follow `acquire`
-  std::map<std::uint32_t, Holder> holders_;  // by client
+  std::vector<std::string> steps_;          // the functions that follow `acquire`
+  TreeMap<std::uint32_t, Holder> holders_;  // by client
   std::int64_t operations_ = 0;
 };
 

@@ -1,13 +1,14 @@
 // Atomic reads and writes of several registers: Knossos's multi-register. Unlike in rw-register,
 // values may repeat.
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/findings.hpp"
 #include "sim/history/linearizability/multi_search.hpp"
 #include "sim/history/linearizability/registers.hpp"
@@ -47,8 +48,8 @@ class GroupGenerator final : public Generator {
 };
 
 // Groups of transactions that share no key are independent objects.
-std::map<std::uint32_t, checking::Ops> groups_of(const History& history) {
-  std::map<Datum, std::uint32_t> numbers;
+TreeMap<std::uint32_t, checking::Ops> groups_of(const History& history) {
+  TreeMap<Datum, std::uint32_t> numbers;
   const auto number_of = [&numbers](const MicroOp& each) {
     return numbers.try_emplace(each.key, size_of(numbers)).first->second;
   };
@@ -64,7 +65,7 @@ std::map<std::uint32_t, checking::Ops> groups_of(const History& history) {
     }
   }
   const auto component = transactions::Digraph(size_of(numbers), arcs).components();
-  std::map<std::uint32_t, checking::Ops> out;
+  TreeMap<std::uint32_t, checking::Ops> out;
   for (const Op* const op : ops) out[component[number_of(op->micro_ops.front())]].push_back(op);
   return out;
 }
@@ -85,7 +86,7 @@ class GroupCheck {
         if (keys_.try_emplace(each.key, size_of(keys_)).second) cell_of(each.key, initial_);
       }
     }
-    if (!std::ranges::all_of(ops_, [this](const Op* op) { return add_call(*op); })) return;
+    if (!algo::all_of(ops_, [this](const Op* op) { return add_call(*op); })) return;
     group_.keys = size_of(keys_);
     group_.values = size_of(values_);
     Linearization found = linearize_all(
@@ -109,7 +110,7 @@ class GroupCheck {
   // False if the transaction contradicts itself.
   bool add_call(const Op& op) {
     MultiCall call{.invoked = op.call};
-    std::map<std::uint32_t, std::uint32_t> written;
+    TreeMap<std::uint32_t, std::uint32_t> written;
     bool reads = false;
     for (const MicroOp& each : op.micro_ops) {
       const bool is_write = each.function == "write";
@@ -182,9 +183,8 @@ class GroupCheck {
              objects::comparable(history_, each.input) == value;
     };
     return !value.is_nil() && value != initial_ &&
-           std::ranges::none_of(history_.operations, [&](const Op& op) {
-             return !objects::completes_before(reader, op) &&
-                    std::ranges::any_of(op.micro_ops, writes_it);
+           algo::none_of(history_.operations, [&](const Op& op) {
+             return !objects::completes_before(reader, op) && algo::any_of(op.micro_ops, writes_it);
            });
   }
 
@@ -219,9 +219,9 @@ class GroupCheck {
   Datum initial_;
   SearchLimits limits_;
   MultiHistory group_;
-  std::map<Datum, std::uint32_t> keys_;
-  std::map<std::pair<std::uint32_t, Datum>, std::uint32_t> values_;
-  std::map<std::uint32_t, std::size_t> last_call_;  // by process
+  TreeMap<Datum, std::uint32_t> keys_;
+  TreeMap<std::pair<std::uint32_t, Datum>, std::uint32_t> values_;
+  TreeMap<std::uint32_t, std::size_t> last_call_;  // by process
 };
 
 Report check_groups(const History& history, const Params& params) {
@@ -229,7 +229,7 @@ Report check_groups(const History& history, const Params& params) {
   findings.report.why_unchecked = "no transaction with a read succeeded";
   for (const auto& [group, ops] : groups_of(history))
     GroupCheck(history, params, ops, findings).run();
-  std::ranges::stable_sort(findings.report.violations, {}, &Violation::at);
+  algo::stable_sort(findings.report.violations, {}, &Violation::at);
   return findings.finish();
 }
 

@@ -1,13 +1,14 @@
 // Queues, after Jepsen's checkers `queue` (what comes out went in) and `total-queue` (what went in
 // comes out).
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/findings.hpp"
 #include "sim/history/workload.hpp"
 
@@ -44,7 +45,7 @@ class QueueGenerator final : public Generator {
  private:
   std::int64_t keys_;
   std::int64_t last_value_ = 0;
-  std::map<std::uint32_t, std::int64_t> draining_;  // by client: its first key that is not empty
+  TreeMap<std::uint32_t, std::int64_t> draining_;  // by client: its first key that is not empty
 };
 
 // All that happened to one value. Jepsen allows a value to be enqueued several times.
@@ -166,7 +167,7 @@ class Inspection {
     Ops missing;
     for (const auto& [value, element] : elements_) {
       Ops acknowledged = element.enqueues;
-      std::erase_if(acknowledged, [](const Op* op) { return op->outcome != Outcome::ok; });
+      algo::erase_if(acknowledged, [](const Op* op) { return op->outcome != Outcome::ok; });
       checking::sort_by_completion(acknowledged);
       for (std::size_t i = element.dequeues.size(); i < acknowledged.size(); ++i) {
         if (emptied_ != nullptr && completes_before(*acknowledged[i], *emptied_)) {
@@ -184,7 +185,7 @@ class Inspection {
       return op != nullptr && (emptied_ == nullptr || !completes_before(*emptied_, *op) ||
                                emptied_->micro_ops.front().function != "drain");
     };
-    const auto excuses = static_cast<std::size_t>(std::ranges::count_if(unknown_, may_explain));
+    const auto excuses = static_cast<std::size_t>(algo::count_if(unknown_, may_explain));
     if (may_explain(unknown_drain_) || missing.size() <= excuses) {
       excused = missing.size();
       return;
@@ -214,7 +215,7 @@ class Inspection {
   std::vector<const Element*> first_successors() {
     std::vector<const Element*> from(enqueues_.size() + 1);  // the first out of each suffix
     std::vector<const Element*> out(enqueues_.size());
-    std::map<std::uint32_t, const Element*> of_process;
+    TreeMap<std::uint32_t, const Element*> of_process;
     for (std::size_t i = enqueues_.size(); i-- > 0;) {
       const Op& op = *enqueues_[i];
       const auto later =
@@ -239,7 +240,7 @@ class Inspection {
     const auto is_repeated = [this](const Op* op) {
       return elements_[value_of(*op)].enqueues.size() > 1;
     };
-    if (std::erase_if(enqueues_, is_repeated) > 0) {
+    if (algo::erase_if(enqueues_, is_repeated) > 0) {
       findings_.report.partial = "the order of values that were enqueued more than once is unknown";
     }
     const std::vector<const Element*> successors = first_successors();
@@ -254,7 +255,7 @@ class Inspection {
         return op == &passing ? element.position <= successors[i]->position
                               : !completes_before(passing, *op);
       };
-      if (std::none_of(element.dequeues.begin(), element.dequeues.end(), is_in_time)) {
+      if (algo::none_of(element.dequeues, is_in_time)) {
         overtaken.emplace_back(passing.end, i);
       }
     }
@@ -288,7 +289,7 @@ class Inspection {
   bool allows_duplicates_;
   bool is_fifo_;
   bool has_final_ = false;
-  std::map<Datum, Element> elements_;
+  TreeMap<Datum, Element> elements_;
   Ops enqueues_;                       // that did not fail, in order of invocation
   Ops unknown_;                        // dequeues, in order of invocation
   const Op* unknown_drain_ = nullptr;  // the first one; it may have removed everything

@@ -2,14 +2,14 @@
 // The work for a read is proportional to its size, whatever the size of the history.
 #include <algorithm>
 #include <limits>
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/convergence/final_reads.hpp"
 
 namespace rejoin::sim::history::sets {
@@ -57,7 +57,7 @@ class Obligations {
     for (std::size_t i = 0; i < elements.size(); ++i) {
       if (const Op* const op = elements[i].*since) waiting_.emplace_back(op->end, i);
     }
-    std::stable_sort(waiting_.begin(), waiting_.end());
+    algo::stable_sort(waiting_);
   }
 
   // The elements of `read` must be marked.
@@ -81,7 +81,7 @@ class Obligations {
   const std::vector<Element>& elements_;
   std::vector<Entry> waiting_;
   std::size_t next_ = 0;
-  std::set<Entry> due_;  // those that are discarded last come first
+  TreeSet<Entry> due_;  // those that are discarded last come first
 };
 
 class SetChecker final : public convergence::Checker {
@@ -99,7 +99,7 @@ class SetChecker final : public convergence::Checker {
     note(never_read_, "acknowledged element", " came too late for any final read to check");
     note(with_duplicates_, "read", " listed an element more than once, which counts as once");
     if (latencies_.empty() || !history_.has_times) return;
-    std::stable_sort(latencies_.begin(), latencies_.end());
+    algo::stable_sort(latencies_);
     const auto percentile = [this](std::uint64_t percent) {
       const std::uint64_t count = latencies_.size();
       const auto at = static_cast<std::size_t>(std::min(count - 1, count * percent / 100));
@@ -125,7 +125,7 @@ class SetChecker final : public convergence::Checker {
     check_reads(object);
     measure(object);
     // Like set-full, which has no verdict unless some element is stable.
-    return std::ranges::any_of(elements_, [&object](const Element& element) {
+    return algo::any_of(elements_, [&object](const Element& element) {
       return (object.is_strict ? element.first_add : element.known) != nullptr;
     });
   }
@@ -182,7 +182,7 @@ class SetChecker final : public convergence::Checker {
     Obligations of_final_reads(elements_, &Element::known);
     Obligations of_other_reads(elements_, &Element::acknowledged);
     // By process: its successful adds that ended at the moment of its latest one.
-    std::map<std::uint32_t, objects::Operations> just_added;
+    TreeMap<std::uint32_t, objects::Operations> just_added;
     auto read = reads_.begin();
     for (const Op* const op : object.operations) {
       if (op->outcome != Outcome::ok) continue;
@@ -236,7 +236,7 @@ class SetChecker final : public convergence::Checker {
     if (is_read(proof)) history_.add_evidence(out, *element.first_add);
     history_.add_evidence(out, proof);
     history_.add_evidence(out, *read.op);
-    const auto missing = std::ranges::count_if(elements_, [&read](const Element& each) {
+    const auto missing = algo::count_if(elements_, [&read](const Element& each) {
       return each.acknowledged != nullptr && objects::precedes(*each.acknowledged, *read.op) &&
              each.discarded > read.op->end && each.last_marked != read.op;
     });
@@ -281,7 +281,7 @@ class SetChecker final : public convergence::Checker {
     }
     const bool has_violations = !report_.violations.empty();
     std::vector<std::size_t> stable = reads_.back().elements;
-    std::erase_if(stable, [this](std::size_t index) {
+    algo::erase_if(stable, [this](std::size_t index) {
       return elements_[index].known == nullptr || elements_[index].discarded != kNever;
     });
     for (auto read = reads_.rbegin(); read != reads_.rend() && !stable.empty(); ++read) {
@@ -310,7 +310,7 @@ class SetChecker final : public convergence::Checker {
   }
 
   // Of the current key:
-  std::map<Datum, std::uint64_t> indices_;
+  TreeMap<Datum, std::uint64_t> indices_;
   std::vector<Element> elements_;
   std::vector<Read> reads_;  // successful ones, in order of invocation
   // Of all keys:

@@ -1,9 +1,10 @@
 // Maelstrom's unique-ids workload, with the rule of Jepsen's checker of the same name.
-#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/findings.hpp"
 #include "sim/history/numbers.hpp"
 #include "sim/history/workload.hpp"
@@ -36,10 +37,10 @@ Report check_ids(const History& history, const Params& /*params*/) {
   checking::Findings findings(history);
   findings.report.why_unchecked = "no id was generated";
   for (auto& [key, ops] : checking::ops_by_key(history)) {
-    std::erase_if(ops, [](const Op* op) { return op->outcome != Outcome::ok; });
+    algo::erase_if(ops, [](const Op* op) { return op->outcome != Outcome::ok; });
     checking::sort_by_completion(ops);
     findings.report.checked += ops.size();
-    std::map<Datum, checking::Ops> receivers;
+    TreeMap<Datum, checking::Ops> receivers;
     for (const Op* op : ops) {
       const Datum& id = op->micro_ops.front().output;
       checking::Ops& same = receivers[canonical(id)];

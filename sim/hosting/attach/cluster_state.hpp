@@ -3,17 +3,16 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/resident.hpp"
-#include "sim/linux/known_spins.hpp"
+#include "sim/system/programs/known_spins.hpp"
 
 namespace rejoin::sim {
 
@@ -45,7 +44,7 @@ struct Inspections {
   // This signal makes a machine take its requests. It is just below the timers of a client.
   static constexpr TimerId kSignal{(static_cast<std::uint64_t>(Channel::client) << 56U) - 1};
 
-  std::map<NodeId, std::vector<SystemRequest>> waiting{};  // by machine
+  TreeMap<NodeId, std::vector<SystemRequest>> waiting{};  // by machine
   std::function<void(std::uint64_t number, const SystemAnswer& answer)> on_answer{};
 };
 
@@ -54,17 +53,17 @@ struct ClusterSlot {
   KnownSpins& spins;                      // They outlive the attempt.
   std::unique_ptr<ClusterState> state{};  // made by the first node that needs it
   // The commands that upgrades have installed, by node and process. They outlive its machine.
-  std::map<std::pair<NodeId, std::string>, std::string> installed{};
+  TreeMap<std::pair<NodeId, std::string>, std::string> installed{};
   // Why some assertions of a program may not have been read. Empty if all were.
   std::string unread_assertions{};
   Inspections inspections{};
-  std::set<NodeId> leaving{};  // They were told to leave, and have not got a new disk since.
+  TreeSet<NodeId> leaving{};  // They were told to leave, and have not got a new disk since.
   std::function<bool(NodeId)> awaits_exit{};  // whether a step waits for the node to halt
   std::function<bool()> is_disturbed{};       // whether a fault is in force, or a node is down
   std::shared_ptr<real::Lan> lan{};           // made by the first machine of unmodified programs
   std::shared_ptr<real::ClientCommons> clients{};  // likewise
   // The states that the nodes have reached since the run began, for `start-after`.
-  std::set<std::pair<NodeId, StartCondition::Kind>> milestones{};
+  TreeSet<std::pair<NodeId, StartCondition::Kind>> milestones{};
   StallWatch* stall = nullptr;  // It is null if the run wants only a verdict.
 };
 

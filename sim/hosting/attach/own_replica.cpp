@@ -1,10 +1,10 @@
 #include "sim/hosting/attach/own_replica.hpp"
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/hash.hpp"
@@ -14,6 +14,7 @@
 #include "model/random.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "model/value_name.hpp"
 #include "protocols/client/messages.hpp"
 #include "sim/hosting/inspect/stall_watch.hpp"
@@ -109,8 +110,8 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
     // The operating system of a program has to know all machines.
     if (const std::vector<NodeId>& peers = options_.system.peers;
         !peers.empty() && !spec->is_program) {
-      std::erase_if(nodes_, [&](NodeId node) {
-        return node != options_.self && std::ranges::count(peers, node) == 0;
+      algo::erase_if(nodes_, [&](NodeId node) {
+        return node != options_.self && algo::count(peers, node) == 0;
       });
     }
     is_outside_ = spec->is_outside;
@@ -158,7 +159,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
   }
 
   void on_refused(Address by, MessageKind /*kind*/) override {
-    const auto at = std::ranges::find(options_.nodes, by, &NodeAddress::address);
+    const auto at = algo::find(options_.nodes, by, &NodeAddress::address);
     if (at == options_.nodes.end()) return;
     tell([] { return std::string("a refusal"); },
          [node = at->node](Replica& replica) { replica.on_refused(node); });
@@ -374,7 +375,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
   [[nodiscard]] Address address_of(NodeId node) const {
     if (node == kServices && has_services_) return Address(kServices.value);
     if (is_client_machine(node) && options_.has_client_machines) return Address(node.value);
-    const auto at = std::ranges::find(options_.nodes, node, &NodeAddress::node);
+    const auto at = algo::find(options_.nodes, node, &NodeAddress::node);
     return at == options_.nodes.end() ? Address{} : at->address;
   }
 
@@ -421,13 +422,13 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine {
   const OwnReplicaOptions options_;
   const bool is_shadow_;
   std::vector<NodeId> nodes_;
-  std::map<std::string, std::uint64_t> drawn_;
+  TreeMap<std::string, std::uint64_t> drawn_;
   decltype(SystemSpec::inspect_packet) inspect_packet_ = nullptr;
   bool is_outside_ = false;
   bool has_services_ = false;
   rejoin::Refusal refusal_{};  // another one is in this namespace
   bool has_ended_ = false;
-  std::map<std::uint64_t, std::uint64_t> sent_;
+  TreeMap<std::uint64_t, std::uint64_t> sent_;
   std::uint64_t shown_ = 0;
   bool leads_ = false;
   MonotonicTime last_{};

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <tuple>
@@ -14,6 +13,7 @@
 #include "model/facts.hpp"
 #include "model/options.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/client/client.hpp"
 #include "protocols/client/messages.hpp"
 #include "sim/hosting/attach/cluster_state.hpp"
@@ -24,7 +24,7 @@ namespace rejoin::sim {
 
 // SystemAnswer::redirect, by the request, its next attempt and the node that gets it. The text is
 // kept beside the client's messages, whose format the built-in node shares.
-using Redirects = std::map<std::tuple<RequestId, std::uint32_t, NodeId>, std::string>;
+using Redirects = TreeMap<std::tuple<RequestId, std::uint32_t, NodeId>, std::string>;
 
 struct OwnReplicaOptions {
   SystemOptions system{};  // registered

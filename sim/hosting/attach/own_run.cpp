@@ -1,9 +1,9 @@
 #include "sim/hosting/attach/own_run.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/outside.hpp"
 #include "model/roles.hpp"
@@ -15,9 +15,9 @@
 #include "sim/hosting/inspect/rejected_replies.hpp"
 #include "sim/hosting/inspect/separation.hpp"
 #include "sim/hosting/inspect/stall_watch.hpp"
-#include "sim/linux/captures.hpp"
-#include "sim/linux/file_keeper.hpp"
 #include "sim/system/cluster.hpp"
+#include "sim/system/programs/captures.hpp"
+#include "sim/system/programs/file_keeper.hpp"
 
 namespace rejoin::sim {
 
@@ -40,7 +40,7 @@ class OwnRun final : public RunningSystem {
       const auto is_down = [&run](const auto& each) {
         return !each.second.up && !run.kernel.is_spare(run.kernel.address_of(each.first));
       };
-      return run.has_faults() || std::ranges::any_of(run.view.world.nodes(), is_down);
+      return run.has_faults() || algo::any_of(run.view.world.nodes(), is_down);
     };
   }
 
@@ -151,7 +151,7 @@ class OwnRun final : public RunningSystem {
     }
     const std::string assertions = "assertions-hold";
     if (!cluster_.unread_assertions.empty() &&
-        std::ranges::count(record.violations, assertions, &Violation::invariant) == 0)
+        algo::count(record.violations, assertions, &Violation::invariant) == 0)
       record.scope.undecided[assertions] = {"assertions-buffered", cluster_.unread_assertions};
   }
   void annotate() override { rejected_replies_.add_to(run().record); }

@@ -3,10 +3,12 @@
 #include <array>
 #include <memory>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/hosting/attach/own_replica.hpp"
 #include "sim/hosting/attach/own_run.hpp"
@@ -242,7 +244,7 @@ class OwnSystem final : public System {
                "remove `sync`");
     }
     for (const std::string& name : schedule_.check) {
-      if (std::ranges::count(kOfSeveralValues, name) == 0) continue;
+      if (algo::count(kOfSeveralValues, name) == 0) continue;
       complain(name + " checks reads that return several values, but " + options_.name +
                    " returns only one",
                "linearizable, read-your-writes, monotonic-reads, or another");
@@ -286,7 +288,7 @@ class OwnSystem final : public System {
                  "wipe: true, or half");
       }
     }
-    std::set<OperationKind> kinds;
+    TreeSet<OperationKind> kinds;
     bool has_level = false;
     bool is_level_ignored = false;  // by a request
     const SystemOptions& system = schedule_.cluster.system;
@@ -333,7 +335,7 @@ class OwnSystem final : public System {
   [[nodiscard]] bool takes(OperationKind kind) const {
     const auto& more = spec_->operations;
     return kind == OperationKind::read || kind == OperationKind::write ||
-           std::find(more.begin(), more.end(), kind) != more.end();
+           algo::find(more, kind) != more.end();
   }
   [[nodiscard]] std::string operations_text() const {
     std::string out = "read, write";

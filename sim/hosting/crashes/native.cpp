@@ -1,4 +1,5 @@
 // Rust's panics, and the last words of libstdc++, libc++ and assert(3).
+#include "model/algo.hpp"
 #include "sim/hosting/crashes/report.hpp"
 
 namespace rejoin::sim::crashes {
@@ -91,7 +92,7 @@ std::optional<Report> parse_cxx(Lines lines) {
   if (has(first, "terminate called after throwing")) {
     out.error = before(after(first, "instance of '"), "'");
     const Lines near = lines.first(std::min(lines.size(), kForeignLinesMax));
-    const auto what = std::ranges::find_if(near, [](auto line) { return has(line, "  what():"); });
+    const auto what = algo::find_if(near, [](auto line) { return has(line, "  what():"); });
     if (what != near.end()) out.error.append(": ").append(unindented(after(*what, "what():")));
   } else if (starts_with_any(first, {"terminate called ", "libc++abi: "})) {
     out.error = after(first, "exception of type ");

@@ -1,6 +1,7 @@
 // Tracebacks, with chains (PEP 3134) and groups (PEP 654), and the output of faulthandler.
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/hosting/crashes/report.hpp"
 
 namespace rejoin::sim::crashes {
@@ -128,8 +129,7 @@ std::optional<Report> traceback_or_group(Lines lines) {
 Report fatal_error(Lines lines) {
   Report out{.error = std::string(lines[0]), .severity = Severity::fatal};
   const Lines near = lines.first(std::min(lines.size(), kMessageLinesMax));
-  auto line =
-      std::ranges::find_if(near, [](auto each) { return each.starts_with("Current thread "); });
+  auto line = algo::find_if(near, [](auto each) { return each.starts_with("Current thread "); });
   if (line == near.end()) return out;
   while (++line != near.end() && is_frame(*line)) out.frames.push_back(frame_in(*line));
   return out;

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
 
 namespace rejoin::sim::crashes {
@@ -62,10 +63,10 @@ inline bool has(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
 inline bool has_any(std::string_view text, Words parts) {
-  return std::ranges::any_of(parts, [text](auto part) { return has(text, part); });
+  return algo::any_of(parts, [text](auto part) { return has(text, part); });
 }
 inline bool starts_with_any(std::string_view text, Words prefixes) {
-  return std::ranges::any_of(prefixes, [text](auto prefix) { return text.starts_with(prefix); });
+  return algo::any_of(prefixes, [text](auto prefix) { return text.starts_with(prefix); });
 }
 // Both return the whole text if it lacks the part.
 inline std::string_view after(std::string_view text, std::string_view part) {

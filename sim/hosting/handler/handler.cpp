@@ -6,6 +6,7 @@
 
 #include "model/listing.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/hosting/handler/json_actions.hpp"
 #include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/json_text.hpp"
@@ -87,7 +88,7 @@ class Handler final : public Replica {
   }
 
   Machine& machine_;
-  const std::map<std::string, std::string> settings_;
+  const TreeMap<std::string, std::string> settings_;
   const std::string roles_;
   std::unique_ptr<Program> program_;
   JsonNames names_;

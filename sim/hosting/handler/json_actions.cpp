@@ -1,6 +1,5 @@
 #include "sim/hosting/handler/json_actions.hpp"
 
-#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -10,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/listing.hpp"
 #include "sim/history/json.hpp"
@@ -44,7 +44,7 @@ constexpr Accept kNode = [](const JsonValue& value) {
 };
 constexpr Accept kUnsigned = [](const JsonValue& value) { return value.is_number_unsigned(); };
 constexpr Accept kKeyList = [](const JsonValue& value) {
-  return value.is_array() && std::all_of(value.begin(), value.end(), kText);
+  return value.is_array() && algo::all_of(value, kText);
 };
 template <const Accept& kType>
 bool or_null(const JsonValue& value) {
@@ -329,7 +329,7 @@ tl::expected<JsonAnswer, Diagnosis> act(std::string_view answer, Host& machine, 
     }
     const auto& name = action.front().get_ref<const std::string&>();
     const auto& specs = action_specs(machine);
-    const auto spec = std::ranges::find(specs, name, &ActionSpec<Host>::name);
+    const auto spec = algo::find(specs, name, &ActionSpec<Host>::name);
     if (spec == specs.end())
       return tl::unexpected(Diagnosis{"invalid-call", unknown_action(name, machine)});
     CallOn<Host> call{action, machine,      names,

@@ -3,13 +3,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
 
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -21,7 +21,7 @@ class JsonNames {
   [[nodiscard]] const std::string& name_of(std::uint64_t number) const;
 
  private:
-  std::map<std::uint64_t, std::string> names_;  // as JSON
+  TreeMap<std::uint64_t, std::string> names_;  // as JSON
 };
 
 struct JsonAnswer {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/hosting/handler/own_checker.hpp"
 #include "sim/hosting/json_text.hpp"
@@ -106,7 +107,7 @@ class JudgedBy final : public Invariant {
   const ProgramOptions options_;
   CheckerInput input_;
   std::vector<Operation> operations_;
-  std::map<RequestId, std::size_t> places_;
+  TreeMap<RequestId, std::size_t> places_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<JudgedBy>(

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/history.hpp"
 #include "sim/hosting/handler/program.hpp"
 
@@ -24,8 +24,8 @@ struct CheckerInput {
   std::string lines{};  // JSON, without the last line, whose type is `end`
   Moment end{};
   // These date a violation that has `at` or `operation`.
-  std::map<MonotonicTime, std::uint64_t> events{};
-  std::map<std::string, Moment> operations{};  // by id: the completion, or else the invocation
+  TreeMap<MonotonicTime, std::uint64_t> events{};
+  TreeMap<std::string, Moment> operations{};  // by id: the completion, or else the invocation
 };
 
 struct NoVerdict {

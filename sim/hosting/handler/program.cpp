@@ -6,7 +6,6 @@
 #include <unistd.h>
 #include <sstream>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -17,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/hosting/crash_output.hpp"
 #include "sim/hosting/exit_diagnosis.hpp"
 #include "sim/os/file.hpp"
@@ -61,7 +61,7 @@ std::vector<ProgramOptions>& hung() {
   return all;
 }
 bool has_hung(const ProgramOptions& options) {
-  return std::find(hung().begin(), hung().end(), options) != hung().end();
+  return algo::find(hung(), options) != hung().end();
 }
 
 }  // namespace
@@ -239,8 +239,8 @@ Kept& kept() {
 std::unique_ptr<Program> take_program(const ProgramOptions& options) {
   std::vector<std::unique_ptr<Program>>& idle = kept().idle;
   for (;;) {
-    const auto at = std::find_if(idle.begin(), idle.end(),
-                                 [&](const auto& each) { return each->options() == options; });
+    const auto at =
+        algo::find_if(idle, [&](const auto& each) { return each->options() == options; });
     if (at == idle.end()) return std::make_unique<Program>(options);
     std::unique_ptr<Program> out = std::move(*at);
     idle.erase(at);
@@ -286,7 +286,7 @@ std::string problem_of_command(const std::string& command, const std::string& fo
     return {};
   }
   static const std::vector<std::string> builtins = {"cd", "exec", "export", "test", ":"};
-  const bool is_builtin = std::find(builtins.begin(), builtins.end(), program) != builtins.end();
+  const bool is_builtin = algo::find(builtins, program) != builtins.end();
   if (!is_builtin && !os::has_program(program)) {
     const bool is_beside = fs::exists(fs::path(folder) / program, error);
     return "there is no program `" + program + "`" +
@@ -294,7 +294,7 @@ std::string problem_of_command(const std::string& command, const std::string& fo
   }
   const std::string ending = fs::path(script).extension().string();
   static const std::vector<std::string> scripts = {".py", ".js", ".mjs", ".ts", ".rb", ".lua"};
-  const bool is_script = std::find(scripts.begin(), scripts.end(), ending) != scripts.end();
+  const bool is_script = algo::find(scripts, ending) != scripts.end();
   const fs::path file = fs::path(folder) / script;
   if (is_script && script.front() != '-' && !fs::exists(file, error)) {
     return "there is no " + file.lexically_normal().string();

@@ -3,13 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <sstream>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/listing.hpp"
 #include "model/printable.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/sync/anti_entropy.hpp"
 #include "sim/hosting/handler/strategy_process.hpp"
 #include "sim/hosting/json_text.hpp"
@@ -209,8 +210,8 @@ class Strategy final : public AntiEntropy, private StrategyHost {
     if (event_.records == nullptr) return "only a `reply` or a `message` has records to merge";
     std::vector<Record> chosen = *event_.records;
     if (keys != nullptr) {
-      std::set<Key> left(keys->begin(), keys->end());
-      std::erase_if(chosen, [&left](const Record& record) { return left.erase(record.key) == 0; });
+      TreeSet<Key> left(keys->begin(), keys->end());
+      algo::erase_if(chosen, [&left](const Record& record) { return left.erase(record.key) == 0; });
       if (!left.empty()) return "the event has no record of `" + *left.begin() + "`";
     }
     if (event_.ticket == 0) {
@@ -251,7 +252,7 @@ class Strategy final : public AntiEntropy, private StrategyHost {
   std::string compare(PartitionId partition, NodeId peer) override {
     if (std::string wrong = partition_problem(partition); !wrong.empty()) return wrong;
     if (peer == manager().self()) return "a node cannot compare with itself";
-    if (std::ranges::count(manager().replicas_of(partition), peer) == 0)
+    if (algo::count(manager().replicas_of(partition), peer) == 0)
       warn("peer-not-replica", "the sync handler compares with a node that is no replica");
     Transfer how = transfer();
     how.is_upkeep = true;
@@ -337,10 +338,10 @@ class Strategy final : public AntiEntropy, private StrategyHost {
   }
 
   StrategyProcess process_;
-  std::string settings_;                               // as members of a JSON object
-  std::map<std::uint64_t, ExchangeSession> sessions_;  // by ticket
+  std::string settings_;                              // as members of a JSON object
+  TreeMap<std::uint64_t, ExchangeSession> sessions_;  // by ticket
   std::uint64_t tickets_ = 0;
-  std::map<std::uint64_t, std::uint64_t> tokens_;  // by number
+  TreeMap<std::uint64_t, std::uint64_t> tokens_;  // by number
   Event event_;
   std::string found_;  // the members of the `records` event that is due
 };
@@ -361,7 +362,7 @@ std::vector<Condition> conditions(std::index_sequence<kIndex...> /*of the guaran
                 .says = "`guarantees` lists it",
                 .met =
                     [](const Terms& /*terms*/, const Params& params) {
-                      return std::ranges::any_of(declared(params), [](const std::string& name) {
+                      return algo::any_of(declared(params), [](const std::string& name) {
                         return name == "all" || same_name(name, comparison_promises().at(kIndex));
                       });
                     },
@@ -374,7 +375,7 @@ std::string refuses(const NodeOptions& options, const Params& params) {
   const std::vector<std::string_view> known = comparison_promises();
   for (const std::string& name : declared(params)) {
     const auto is_it = [&name](std::string_view each) { return same_name(each, name); };
-    if (name == "all" || name == "none" || std::ranges::any_of(known, is_it)) continue;
+    if (name == "all" || name == "none" || algo::any_of(known, is_it)) continue;
     return fmt::format(
         "`{}` cannot be in guarantees, which takes all, none, or some of {}; other invariants go "
         "under `check`",
@@ -394,7 +395,7 @@ std::vector<ParamSpec> declare_params() {
       param_spec("guarantees", ParamType::text, "all",
                  "the guarantees that the program claims: all, none, or a list of them")};
   std::ranges::move(anti_entropy_params("0s"), std::back_inserter(out));
-  std::ranges::find(out, "direction", &ParamSpec::name)->fallback = "pull";
+  algo::find(out, "direction", &ParamSpec::name)->fallback = "pull";
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -88,7 +89,7 @@ void GainWatch::on_returned(const Operation& operation) {
 }
 
 void GainWatch::on_message(Address to, ByteView frame) {
-  const auto found = std::ranges::find_if(claimants_, [this, to](const auto& each) {
+  const auto found = algo::find_if(claimants_, [this, to](const auto& each) {
     return prober_.kernel().address_of(each.first) == to;
   });
   if (found == claimants_.end() || has_ended_) return;

@@ -12,12 +12,11 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <memory>
-#include <set>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/hosting/inspect/prober.hpp"
 #include "sim/hosting/inspect/repair_claims.hpp"
 
@@ -58,10 +57,10 @@ class GainWatch {
   // One process that has made a claim.
   struct Claimant {
     NodeId node{};
-    std::map<Key, Copy> copies{};
+    TreeMap<Key, Copy> copies{};
     std::deque<Key> queue{};
-    std::set<Key> queued{};
-    std::set<Key> open{};
+    TreeSet<Key> queued{};
+    TreeSet<Key> open{};
     MonotonicTime lines_paid_until{};  // This limits the reads of a node that prints a lot.
     bool is_over = false;
   };
@@ -78,9 +77,9 @@ class GainWatch {
 
   Prober& prober_;
   const RepairClaims& claims_;
-  std::map<NodeId, ClaimantPtr> claimants_;
-  std::unique_ptr<ValueSpotter> spotter_;      // null if none is registered
-  std::map<Key, MonotonicTime> in_use_until_;  // by clients, whose requests also move values
+  TreeMap<NodeId, ClaimantPtr> claimants_;
+  std::unique_ptr<ValueSpotter> spotter_;     // null if none is registered
+  TreeMap<Key, MonotonicTime> in_use_until_;  // by clients, whose requests also move values
   std::uint64_t disturbances_ = 0;
   MonotonicTime next_gain_{};  // Gains before this belong to the same change of members.
   bool has_ended_ = false;

@@ -1,9 +1,9 @@
 #include "sim/hosting/inspect/inspector.hpp"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/roles.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -33,19 +33,18 @@ Inspector::Inspector(const RunPorts& run, ClusterSlot& cluster)
   };
   const bool may_ask_early = options.copies != 0 || claims_repairs(options) ||
                              has_rounds(schedule_) || options.system.sharding != Sharding{} ||
-                             options.hides_spares ||
-                             std::ranges::any_of(schedule_.timeline, is_guarded);
+                             options.hides_spares || algo::any_of(schedule_.timeline, is_guarded);
   const bool can_read = run.view.world.system().is_checked_by_reads ||
                         (may_ask_early && !has_trait(options.system, &SystemSpec::is_program));
   select_checks([&](const std::string& name) {
-    return can_read && (may_ask_early || std::ranges::count(schedule_.expect.vacuous, name) == 0);
+    return can_read && (may_ask_early || algo::count(schedule_.expect.vacuous, name) == 0);
   });
   const bool has_direct_read = !options.system.requests.direct_read.empty();
   watches_returns_ = (may_ask_early || has_direct_read) && has_final_check();
   const auto covers_gains = [](const SystemOptions* system) {
     return system->sharding.repaired_covers == ClaimScope::gained_keys;
   };
-  if (std::ranges::any_of(systems_in(options), covers_gains)) gains_.emplace(prober_, claims_);
+  if (algo::any_of(systems_in(options), covers_gains)) gains_.emplace(prober_, claims_);
 }
 
 FactSet Inspector::interests() const {
@@ -144,7 +143,7 @@ void Inspector::examine_reads(const std::function<void()>& done) {
   const bool has_peers = nodes_that(schedule_.cluster, &Role::holds_data).size() > 1;
   if (!has_peers || (!checks_agreement() && !has_doubtful_read_)) return done();
   // A wrong answer is wrong wherever it came from.
-  const bool diverges = std::ranges::any_of(reads_.by_key, [this](const auto& each) {
+  const bool diverges = algo::any_of(reads_.by_key, [this](const auto& each) {
     return state_of_key(each.first, each.second, reads_.census, prober_.world()).diverges();
   });
   const bool needs_copies = checks_agreement() && !diverges;
@@ -190,12 +189,12 @@ std::optional<ReplicaReads> Inspector::repairable_copies() const {
 
 // The first run has shown who owns each key.
 void Inspector::read_unread_copies(const std::function<void()>& done) {
-  std::erase_if(unread_copies_->by_key, [this](const auto& each) {
+  algo::erase_if(unread_copies_->by_key, [this](const auto& each) {
     return prober_.world().history_of(each.first) == nullptr;
   });
   for (auto& [key, reads] : unread_copies_->by_key) {
     // The first run found enough copies without these nodes, so they cannot excuse a missing one.
-    std::erase_if(reads, [](const CopyRead& each) {
+    algo::erase_if(reads, [](const CopyRead& each) {
       return each.is_cut_off && !is_answered_read(each.read);
     });
     for (CopyRead& each : reads) each.is_alone = false;
@@ -212,7 +211,7 @@ void Inspector::warn_of_unread_copies(RunRecord& record) const {
     const KeyState state = state_of_key(key, reads, reads_.census, world);
     // An old value on a node that may no longer own the key proves nothing.
     const bool lacks_copies =
-        std::ranges::count(state.defects, "too-few-copies", &KeyState::Defect::code) != 0 &&
+        algo::count(state.defects, "too-few-copies", &KeyState::Defect::code) != 0 &&
         state.unread.empty();
     if (state.best == nullptr || (state.wrong.empty() && !lacks_copies)) continue;
     const std::string difference =

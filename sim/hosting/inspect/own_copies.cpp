@@ -1,10 +1,10 @@
 #include "sim/hosting/inspect/own_copies.hpp"
 
-#include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/kernel/network/network.hpp"
 
@@ -55,7 +55,7 @@ OwnCopies::OwnCopies(Prober& prober) : prober_(prober), has_driver_(prober.asks_
 void OwnCopies::examine(const ReplicaReads& reads, bool tries_absent_key, const Done& done) {
   suspect_.reset();
   samples_.clear();
-  std::set<NodeId> sampled;
+  TreeSet<NodeId> sampled;
   for (const auto& [key, of_key] : reads.by_key) {
     for (const CopyRead& each : of_key) {
       if (!own_copies::is_answer_of_owner(each)) continue;
@@ -71,7 +71,7 @@ void OwnCopies::add_absent_key(const Done& done) {
   const Key key = own_copies::absent_key(prober_.world());
   prober_.ask_for_owners(key, prober_.replicas(), [this, key, done](const CopyReads& lists) {
     for (const CopyRead& each : lists) {
-      if (!each.owners || std::ranges::count(*each.owners, each.read.via) != 0)
+      if (!each.owners || algo::count(*each.owners, each.read.via) != 0)
         samples_.push_back({.node = each.read.via, .key = key});
     }
     done();
@@ -149,7 +149,7 @@ void OwnCopies::cut_off(ReplicaReads* copies, const Done& done) {
 
 void OwnCopies::read_copies(ReplicaReads& copies, const Done& done) {
   bool has_disowned = false;
-  std::map<NodeId, std::shared_ptr<Lane>> lanes;
+  TreeMap<NodeId, std::shared_ptr<Lane>> lanes;
   for (auto& [key, of_key] : copies.by_key) {
     for (CopyRead& each : of_key) {
       has_disowned = has_disowned || each.disowns;

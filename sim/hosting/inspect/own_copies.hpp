@@ -15,6 +15,7 @@
 #include <memory>
 #include <optional>
 
+#include "model/tree_map.hpp"
 #include "sim/hosting/inspect/prober.hpp"
 
 namespace rejoin::sim {
@@ -53,7 +54,7 @@ class OwnCopies {
   // The reads that are made one after another.
   struct Lane {
     std::deque<CopyRead*> reads{};
-    std::map<NodeId, int> slow_failures{};
+    TreeMap<NodeId, int> slow_failures{};
   };
 
   void cut();

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/kernel/resident.hpp"
@@ -55,14 +56,14 @@ bool Prober::can_list(const CopyRead& copy) const {
 void Prober::fetch(CopyReads empty, Lists lists, const Done& done) {
   const Done finish = [done](const CopyReads& given) {
     // The values may be large, so they are copied only if something can change.
-    if (std::ranges::none_of(given, [](const CopyRead& each) { return each.owners.has_value(); }))
+    if (algo::none_of(given, [](const CopyRead& each) { return each.owners.has_value(); }))
       return done(given);
     CopyReads reads = given;
     for (CopyRead& copy : reads) {
       const auto lists_it = [&copy](const CopyRead& each) {
-        return each.owners && std::ranges::count(*each.owners, copy.read.via) != 0;
+        return each.owners && algo::count(*each.owners, copy.read.via) != 0;
       };
-      if (copy.owners && std::ranges::none_of(reads, lists_it)) copy.disowns = true;
+      if (copy.owners && algo::none_of(reads, lists_it)) copy.disowns = true;
     }
     done(reads);
   };
@@ -115,8 +116,8 @@ void Prober::ask(Question question, const Operation& read, Duration patience,
   const Answered finish = [this, answered, node, machine, id = request.id,
                            starts = world().node(node).starts](const SystemAnswer& answer,
                                                                bool is_alone) {
-    std::erase_if(cluster_.inspections.waiting[machine],
-                  [id](const SystemRequest& each) { return each.id == id; });
+    algo::erase_if(cluster_.inspections.waiting[machine],
+                   [id](const SystemRequest& each) { return each.id == id; });
     world().node(node).starts == starts ? answered(answer, is_alone) : answered({}, is_alone);
   };
   open_[number] = {finish, node, bytes_sent_by(node)};
@@ -159,7 +160,7 @@ void Prober::take_copy(const SystemAnswer& answer, bool is_alone, CopyRead& copy
 std::vector<NodeId> Prober::replicas() const {
   const ClusterOptions& cluster = schedule().cluster;
   std::vector<NodeId> out = CopySource::replicas();
-  std::erase_if(out, [&](NodeId node) {
+  algo::erase_if(out, [&](NodeId node) {
     const SystemOptions& system = asks_driver() ? cluster.system : system_on(cluster, node);
     const auto lacks = spec_of(system)->lacks;
     return lacks != nullptr && !lacks(system, OperationKind::read).empty();
@@ -169,7 +170,7 @@ std::vector<NodeId> Prober::replicas() const {
 
 std::vector<NodeId> Prober::starting_replicas() const {
   std::vector<NodeId> out = replicas();
-  std::erase_if(out, [this](NodeId node) {
+  algo::erase_if(out, [this](NodeId node) {
     const Resident* const machine = kernel().resident(kernel().address_of(node));
     return machine == nullptr || !machine->is_starting();
   });
@@ -179,7 +180,7 @@ std::vector<NodeId> Prober::starting_replicas() const {
 bool Prober::shows_owners() const {
   const ClusterOptions& cluster = schedule().cluster;
   return has_disowned_ || lists_owners(cluster) ||
-         std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
+         algo::any_of(systems_in(cluster), [](const SystemOptions* system) {
            return !system->sharding.not_owner.empty();
          });
 }
@@ -187,7 +188,7 @@ bool Prober::shows_owners() const {
 // A node that has exited without `leave` may still be an owner.
 std::vector<NodeId> Prober::members() const {
   std::vector<NodeId> out = nodes_that(schedule().cluster, &Role::holds_data);
-  std::erase_if(out, [this](NodeId id) {
+  algo::erase_if(out, [this](NodeId id) {
     return kernel().is_spare(kernel().address_of(id)) &&
            (world().node(id).starts == 0 || dismissed_.contains(id));
   });

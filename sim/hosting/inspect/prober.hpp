@@ -5,10 +5,9 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/hosting/attach/cluster_state.hpp"
 #include "sim/system/reads/copy_source.hpp"
 
@@ -60,10 +59,10 @@ class Prober final : public CopySource {
   [[nodiscard]] std::uint64_t bytes_sent_by(NodeId node) const;
 
   ClusterSlot& cluster_;
-  std::map<std::uint64_t, OpenRequest> open_;
+  TreeMap<std::uint64_t, OpenRequest> open_;
   std::uint64_t last_request_ = Inspections::kFirstNumber;
-  std::map<NodeId, std::uint32_t> answered_in_;  // its number of starts at its last answer
-  std::set<NodeId> dismissed_;                   // by `leave`
+  TreeMap<NodeId, std::uint32_t> answered_in_;  // its number of starts at its last answer
+  TreeSet<NodeId> dismissed_;                   // by `leave`
   bool has_disowned_ = false;  // Some node has answered that it does not own a key.
   bool has_listed_ = false;
   std::string owners_refusal_;

@@ -1,7 +1,6 @@
 #include "sim/hosting/inspect/rejected_replies.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "sim/invariants/codes.hpp"
 
@@ -20,7 +19,7 @@ void RejectedReplies::after_fact(MonotonicTime /*at*/, const FactSource& /*sourc
     if (reply == nullptr) return;
     const std::string& reason = reply->why;
     if (by_request_.size() < kRejectedRequestsMax) by_request_[to_name(reply->request)] = reason;
-    if (reasons_.size() < kReasonsMax && std::ranges::count(reasons_, reason) == 0)
+    if (reasons_.size() < kReasonsMax && algo::count(reasons_, reason) == 0)
       reasons_.push_back(reason);
     return;
   }

@@ -6,10 +6,10 @@
 // 2. It changes no verdict and no signature.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -22,8 +22,8 @@ class RejectedReplies final : public RunObserver {
   void add_to(RunRecord& record) const;
 
  private:
-  std::map<std::string, std::string> by_request_;
-  std::map<std::string, std::string> by_step_;
+  TreeMap<std::string, std::string> by_request_;
+  TreeMap<std::string, std::string> by_step_;
   std::vector<std::string> reasons_;  // the first few distinct ones
 };
 

@@ -6,10 +6,10 @@
 //    all that it answers for as an owner. See tenure.hpp.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/hosting/inspect/tenure.hpp"
 #include "sim/invariants/reads/copies.hpp"
 #include "sim/system/ports.hpp"
@@ -26,7 +26,7 @@ class RepairClaims {
     MonotonicTime started{};
     MonotonicTime at{};
     Tenure::Terms terms{};
-    std::map<Key, Tenure> tenures{};
+    TreeMap<Key, Tenure> tenures{};
   };
   void add(NodeId node, const Claim& claim) { claims_[node] = claim; }
   void withdraw(NodeId node) { claims_.erase(node); }
@@ -54,7 +54,7 @@ class RepairClaims {
   const RunPorts& run_;
   const bool owns_all_;
   bool knows_owners_;
-  std::map<NodeId, Claim> claims_;
+  TreeMap<NodeId, Claim> claims_;
   bool has_stale_answer_ = false;
   std::uint64_t skipped_ = 0;
   std::vector<std::pair<FactTime, fact::RepairClaimTested>> held_back_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/command_words.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/roles.hpp"
@@ -44,7 +45,7 @@ void ReturnWatch::on_start(NodeId node, MonotonicTime started) {
            .started = started,
            .claim = system.sharding.repaired,
            .keys = return_watch::keys_changed_before(started, prober_.world())});
-  if (life->keys.empty() || std::ranges::count(prober_.replicas(), node) == 0) return;
+  if (life->keys.empty() || algo::count(prober_.replicas(), node) == 0) return;
   lives_[node] = life;
   std::string& pattern = life->claim.logged;
   pattern = fill_in(pattern, {node, nodes_that(cluster, &Role::holds_data), system}, true)
@@ -135,7 +136,7 @@ bool ReturnWatch::needs_another_read(Life& life, const CopyRead& copy) {
 }
 
 bool ReturnWatch::is_pending() const {
-  return std::ranges::any_of(lives_, [](const auto& each) {
+  return algo::any_of(lives_, [](const auto& each) {
     return !each.second->claim.empty() && each.second->passes == 0;
   });
 }

@@ -4,10 +4,10 @@
 // Without it they begin with the process, and only measure how long the node returns stale data.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/hosting/inspect/prober.hpp"
 #include "sim/hosting/inspect/repair_claims.hpp"
 
@@ -44,7 +44,7 @@ class ReturnWatch {
     std::vector<Key> again{};  // for the next pass
     std::size_t open = 0;
     std::size_t passes = 0;
-    std::map<Key, MonotonicTime> last_stale{};
+    TreeMap<Key, MonotonicTime> last_stale{};
   };
   struct Staleness {
     MonotonicTime started{};
@@ -59,8 +59,8 @@ class ReturnWatch {
 
   Prober& prober_;
   RepairClaims& claims_;
-  std::map<NodeId, LifePtr> lives_;
-  std::map<NodeId, Staleness> longest_;
+  TreeMap<NodeId, LifePtr> lives_;
+  TreeMap<NodeId, Staleness> longest_;
   bool has_probe_passed_ = false;
   bool has_claim_ = false;  // by any node that has returned
 };

@@ -1,7 +1,6 @@
 #include "sim/hosting/inspect/separation.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/roles.hpp"
 #include "sim/history/transport.hpp"
@@ -26,10 +25,9 @@ bool Separation::needs_shared_writes(const RunRecord& record) const {
     const InvariantTraits& traits = Invariants::find(name)->traits;
     return traits.reads_replicas && !traits.finds_lost_writes;
   };
-  if (schedule.cluster.copies != 1 && std::ranges::any_of(schedule.check, compares_replicas))
-    return true;
+  if (schedule.cluster.copies != 1 && algo::any_of(schedule.check, compares_replicas)) return true;
   // Any other check that needs them is violated if clients have used several nodes for a key.
-  return has_crossed_ && std::ranges::any_of(record.violations, [](const Violation& each) {
+  return has_crossed_ && algo::any_of(record.violations, [](const Violation& each) {
            return each.invariant != "programs-behave";
          });
 }
@@ -41,7 +39,7 @@ void Separation::add_to(RunRecord& record) const {
       driver_gets(cluster.system, OperationKind::write) || !run_.schedule.expect.violates.empty())
     return;
   const auto has_run = [this](NodeId node) { return run_.world.node(node).starts != 0; };
-  if (std::ranges::count_if(nodes_that(cluster, &Role::holds_data), has_run) < 2 ||
+  if (algo::count_if(nodes_that(cluster, &Role::holds_data), has_run) < 2 ||
       !needs_shared_writes(record))
     return;
   record.warn({"not-a-cluster",

@@ -4,8 +4,7 @@
 // It says nothing about clients with a driver, which may themselves write to several nodes.
 #pragma once
 
-#include <map>
-
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -23,8 +22,8 @@ class Separation final : public RunObserver {
   [[nodiscard]] bool needs_shared_writes(const RunRecord& record) const;
 
   const RunView& run_;
-  std::map<Key, NodeId> writers_;  // the first node to acknowledge a change of each key
-  bool has_crossed_ = false;       // Another node has later served one of those keys.
+  TreeMap<Key, NodeId> writers_;  // the first node to acknowledge a change of each key
+  bool has_crossed_ = false;      // Another node has later served one of those keys.
 };
 
 }  // namespace rejoin::sim

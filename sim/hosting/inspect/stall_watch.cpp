@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/text/log_lines.hpp"
 
 namespace rejoin::sim {
@@ -69,7 +70,7 @@ void StallWatch::on_request(NodeId node, const SystemRequest& request) {
     return now() - each.second.arrived >= stall_watch::kOverdue;
   };
   // Nobody announces that it has given up on a read by the run itself.
-  if (now() >= watched.next_picture && std::ranges::any_of(watched.open, is_overdue))
+  if (now() >= watched.next_picture && algo::any_of(watched.open, is_overdue))
     take_pictures(/*is_needed=*/false);
   if (watched.open.empty() && watched.is_healthy) note_idle_waits(watched);
   close(node, request.id);
@@ -143,7 +144,7 @@ void StallWatch::take_picture(NodeId node, bool is_needed) {
   std::vector<MachinePicture>& all = stall_.nodes[node].pictures;
   if (all.size() >= stall_watch::kPicturesMax) {
     std::size_t place = 0;
-    std::erase_if(all, [&place](const MachinePicture& /*each*/) { return place++ % 2 == 1; });
+    algo::erase_if(all, [&place](const MachinePicture& /*each*/) { return place++ % 2 == 1; });
     watched.picture_spacing *= 2;
   }
   watched.next_picture = now() + watched.picture_spacing;
@@ -163,7 +164,7 @@ void StallWatch::on_call_error(NodeId node, Stall::CallError error) {
   // A full list must not hide that a limit was reached.
   const bool is_full = all.size() >= stall_watch::kErrorsMax;
   if (is_full) error.object.clear();
-  auto known = std::ranges::find_if(all, [&error](const Stall::CallError& each) {
+  auto known = algo::find_if(all, [&error](const Stall::CallError& each) {
     return std::tie(each.call, each.error, each.object, each.limit) ==
            std::tie(error.call, error.error, error.object, error.limit);
   });
@@ -181,7 +182,7 @@ void StallWatch::on_ending(NodeId node, Stall::Failure failure) {
   const auto is_same = [&failure](const Stall::Failure& each) {
     return each.node == failure.node && each.at == failure.at;
   };
-  if (std::ranges::any_of(stall_.failures, is_same)) return;
+  if (algo::any_of(stall_.failures, is_same)) return;
   if (failure.ending.empty()) take_pictures(/*is_needed=*/true);
   stall_.failures.push_back(std::move(failure));
 }
@@ -233,13 +234,12 @@ void StallWatch::add_to(RunRecord& record) {
   take_pictures(/*is_needed=*/true);
   for (auto& [node, watched] : watched_) {
     // The run may have ended before a request had its chance.
-    std::erase_if(watched.open, [this](const auto& each) {
+    algo::erase_if(watched.open, [this](const auto& each) {
       return now() - each.second.arrived < stall_watch::kOverdue;
     });
     while (!watched.open.empty()) close(node, watched.open.begin()->first);
   }
-  for (auto& [id, node] : stall_.nodes)
-    std::ranges::stable_sort(node.failed, {}, &Stall::Failed::arrived);
+  for (auto& [id, node] : stall_.nodes) algo::stable_sort(node.failed, {}, &Stall::Failed::arrived);
   record.stall = std::make_shared<const Stall>(std::exchange(stall_, {}));
 }
 

@@ -9,13 +9,12 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <set>
 #include <string>
 #include <tuple>
 
 #include "model/records/stall/stall.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -54,10 +53,10 @@ class StallWatch final : public RunObserver {
   using WaitKey = std::tuple<ThreadWait::For, std::string, std::uint64_t>;
   struct Watched {
     Camera camera{};
-    std::map<RequestId, Stall::Failed> open{};
+    TreeMap<RequestId, Stall::Failed> open{};
     RequestId last_troubled{};
     bool is_healthy = false;  // Its last request has succeeded.
-    std::set<WaitKey> idle_waits{};
+    TreeSet<WaitKey> idle_waits{};
     MonotonicTime next_idle_picture{};
     MonotonicTime next_picture{};
     Duration picture_spacing = 250ms;
@@ -72,7 +71,7 @@ class StallWatch final : public RunObserver {
 
   const RunView& run_;
   Stall stall_;
-  std::map<NodeId, Watched> watched_;
+  TreeMap<NodeId, Watched> watched_;
 };
 
 }  // namespace rejoin::sim

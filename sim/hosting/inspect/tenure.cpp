@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 namespace tenure {
@@ -14,7 +16,7 @@ constexpr Duration kGapMax = 1s;
 }  // namespace tenure
 
 bool denies_ownership(const CopyRead& copy) {
-  return copy.disowns || (copy.owners && std::ranges::count(*copy.owners, copy.read.via) == 0);
+  return copy.disowns || (copy.owners && algo::count(*copy.owners, copy.read.via) == 0);
 }
 
 Tenure::Cover Tenure::observe(const CopyRead& copy, MonotonicTime now, const Terms& terms) {

@@ -8,7 +8,6 @@
 #include <csignal>
 #include <cstring>
 #include <filesystem>
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +15,7 @@
 #include "model/check.hpp"
 #include "model/input_error.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/json.hpp"
 #include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/library/c_data.hpp"
@@ -45,8 +45,8 @@ struct CMachine {
   rejoin_machine calls{};
   Machine* machine = nullptr;
   std::vector<std::uint32_t> nodes{};
-  std::map<std::string, std::string, std::less<>> settings{};
-  std::map<NodeId, std::string> roles{};
+  TreeMap<std::string, std::string> settings{};
+  TreeMap<NodeId, std::string> roles{};
   bool has_transactions = false;
 };
 CMachine& whole(rejoin_machine* calls) {

@@ -10,11 +10,11 @@
 
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 #include "sim/hosting/trace/open_match.hpp"
 #include "sim/hosting/trace/value_finder.hpp"
 #include "sim/kernel/file_change.hpp"
@@ -33,7 +33,7 @@ class FileTracer {
 
  private:
   struct Copies {
-    std::map<std::uint64_t, bool> files{};  // whether the match in each is certain
+    TreeMap<std::uint64_t, bool> files{};  // whether the match in each is certain
     bool is_reported_written = false;
     bool is_reported_synced = false;
   };
@@ -43,9 +43,9 @@ class FileTracer {
     bool is_certain = false;
   };
   struct Machine {
-    std::map<RequestId, Copies> copies{};
-    std::map<std::pair<std::uint64_t, FileChange::Kind>, OpenMatch> open{};
-    std::map<RequestId, Listed> before_power_loss{};
+    TreeMap<RequestId, Copies> copies{};
+    TreeMap<std::pair<std::uint64_t, FileChange::Kind>, OpenMatch> open{};
+    TreeMap<RequestId, Listed> before_power_loss{};
     MonotonicTime power_lost{};
     std::multimap<RequestId, Listed> at_start{};
   };
@@ -56,7 +56,7 @@ class FileTracer {
 
   ValueFinder& finder_;
   ValueLog& log_;
-  std::map<Address, Machine> machines_;
+  TreeMap<Address, Machine> machines_;
 };
 
 }  // namespace rejoin::sim

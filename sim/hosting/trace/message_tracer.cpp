@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/kernel/file_change.hpp"
 
 namespace rejoin::sim {
@@ -106,10 +107,9 @@ void MessageTracer::on_arrival(const MessageEvent& now, const OpenedMessage& mes
   for (const Pending& each : stream.pending) {
     if (!has_arrived(each) || log_.is_withdrawn(each.sent)) continue;
     const std::size_t received = log_.add_receipt(now, each.sent);
-    if (std::ranges::count(stream.open.events, each.sent) != 0)
-      stream.open.events.push_back(received);
+    if (algo::count(stream.open.events, each.sent) != 0) stream.open.events.push_back(received);
   }
-  std::erase_if(stream.pending, has_arrived);
+  algo::erase_if(stream.pending, has_arrived);
 }
 
 void MessageTracer::on_stop(Address host) {

@@ -8,11 +8,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <tuple>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/hosting/attach/own_replica.hpp"
 #include "sim/hosting/trace/open_match.hpp"
 #include "sim/hosting/trace/value_finder.hpp"
@@ -45,10 +45,10 @@ class MessageTracer {
     std::string tail{};         // of those bytes
     OpenMatch open{};
     std::vector<Pending> pending{};
-    std::uint64_t arrived = 0;                          // All bytes before it have.
-    std::map<std::uint64_t, std::uint64_t> overtook{};  // later ranges that have arrived
-    std::string request{};                              // the name of the last one that it carried
-    bool is_forgotten = false;                          // by its receiver
+    std::uint64_t arrived = 0;                         // All bytes before it have.
+    TreeMap<std::uint64_t, std::uint64_t> overtook{};  // later ranges that have arrived
+    std::string request{};                             // the name of the last one that it carried
+    bool is_forgotten = false;                         // by its receiver
   };
   // The request to which some bytes belong, or which they answer.
   struct Request {
@@ -64,7 +64,7 @@ class MessageTracer {
 
   ValueFinder& finder_;
   ValueLog& log_;
-  std::map<StreamKey, Stream> streams_;
+  TreeMap<StreamKey, Stream> streams_;
 };
 
 }  // namespace rejoin::sim

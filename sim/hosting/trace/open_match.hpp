@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/hosting/trace/value_finder.hpp"
 #include "sim/system/values.hpp"
 
@@ -21,7 +22,7 @@ struct OpenMatch {
   // that match has its events already.
   bool decide(const ValueMatch& match, ValueLog& log) {
     const auto is_of_it = [&](std::size_t each) { return log.write_of(each) == match.write; };
-    const bool has_events = std::ranges::any_of(events, is_of_it);
+    const bool has_events = algo::any_of(events, is_of_it);
     if (match.is_open) return has_events;
     for (const std::size_t each : std::exchange(events, {})) {
       if (match.is_certain) is_of_it(each) ? log.confirm(each) : log.withdraw(each);

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/text/byte_runs.hpp"
 #include "model/value_name.hpp"
@@ -272,7 +273,7 @@ void ValueFinder::identify(const Name& name, Medium medium, std::vector<ValueMat
   const auto lacks_key = [&](const ValueMatch& each) {
     return !value_finding::has_key(name.before, requests_.at(each.write).key);
   };
-  if (!has_longer && !std::ranges::all_of(readings, lacks_key)) std::erase_if(readings, lacks_key);
+  if (!has_longer && !algo::all_of(readings, lacks_key)) algo::erase_if(readings, lacks_key);
   for (ValueMatch& each : readings) {
     each.is_open = has_longer;
     each.is_certain = readings.size() == 1 && !has_longer;

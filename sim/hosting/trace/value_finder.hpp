@@ -11,7 +11,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -19,6 +18,7 @@
 
 #include "model/history.hpp"
 #include "model/ids.hpp"
+#include "model/tree_map.hpp"
 
 namespace re2 {
 class RE2;
@@ -62,8 +62,8 @@ class ValueFinder {
   void identify(const Name& name, Medium medium, std::vector<ValueMatch>& out);
 
   std::unique_ptr<const re2::RE2> starts_;
-  std::map<RequestId, Request> requests_;
-  std::map<Medium, bool> are_digits_appended_;
+  TreeMap<RequestId, Request> requests_;
+  TreeMap<Medium, bool> are_digits_appended_;
 };
 
 }  // namespace rejoin::sim

@@ -1,7 +1,6 @@
 #include "sim/invariants/reads/agreement.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin::sim {
@@ -11,7 +10,7 @@ Agreement agreement_of(const std::vector<OwnerCopy>& copies) {
   for (const OwnerCopy& copy : copies) {
     if (copy.missed != nullptr) continue;
     const Agreement candidate{.right = &copy};
-    const auto holders = static_cast<std::size_t>(std::ranges::count_if(
+    const auto holders = static_cast<std::size_t>(algo::count_if(
         copies, [&candidate](const OwnerCopy& other) { return candidate.is_right(other); }));
     if (holders > out.holders) out = {&copy, holders};
   }

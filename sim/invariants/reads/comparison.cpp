@@ -1,8 +1,7 @@
 #include "sim/invariants/reads/comparison.hpp"
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -10,8 +9,8 @@ namespace rejoin::sim {
 namespace copy_comparison {
 namespace {
 
-std::set<NodeId> nodes_that_answered(const ReplicaReads& all) {
-  std::set<NodeId> out;
+TreeSet<NodeId> nodes_that_answered(const ReplicaReads& all) {
+  TreeSet<NodeId> out;
   for (const auto& [key, reads] : all.by_key) {
     for (const CopyRead& each : reads) {
       if (is_answered_read(each.read)) out.insert(each.read.via);
@@ -23,8 +22,8 @@ std::set<NodeId> nodes_that_answered(const ReplicaReads& all) {
 // Without a number of copies, only the other keys show whether a node may disown one.
 std::string doubtful_disowning(const ReplicaReads& all) {
   constexpr const char* kAdvice = ", and the scenario has no `cluster.replication`";
-  const std::set<NodeId> answered = nodes_that_answered(all);
-  std::map<std::size_t, Key> by_owners;
+  const TreeSet<NodeId> answered = nodes_that_answered(all);
+  TreeMap<std::size_t, Key> by_owners;
   for (const auto& [key, reads] : all.by_key) {
     std::size_t owners = 0;
     for (const CopyRead& each : reads) {
@@ -43,7 +42,7 @@ std::string doubtful_disowning(const ReplicaReads& all) {
 
 // Any node answers NOT FOUND for a deleted key, so a count does not show that its owners have.
 std::string hidden_delete(const ReplicaReads& all, const World& world) {
-  const std::set<NodeId> answered = nodes_that_answered(all);
+  const TreeSet<NodeId> answered = nodes_that_answered(all);
   for (const auto& [key, reads] : all.by_key) {
     const KeyState state = state_of_key(key, reads, all.census, world);
     if (state.best == nullptr || state.best->result != ResultKind::not_found) continue;
@@ -84,7 +83,7 @@ std::string obstacle_to_finding(const Key& key, const KeyState& state,
 
 std::optional<std::uint32_t> apparent_copies(const ReplicaReads& all, const World& world) {
   if (all.census.copies != 0) return std::nullopt;
-  std::set<std::vector<NodeId>> placements;
+  TreeSet<std::vector<NodeId>> placements;
   for (const auto& [key, reads] : all.by_key) {
     std::vector<NodeId> holders;
     for (const CopyRead& each : reads) {
@@ -98,7 +97,7 @@ std::optional<std::uint32_t> apparent_copies(const ReplicaReads& all, const Worl
   if (placements.size() < 2) return std::nullopt;
   const std::size_t copies = placements.begin()->size();
   const bool is_even =
-      std::ranges::all_of(placements, [copies](const auto& each) { return each.size() == copies; });
+      algo::all_of(placements, [copies](const auto& each) { return each.size() == copies; });
   return is_even ? static_cast<std::uint32_t>(copies) : 0U;
 }
 

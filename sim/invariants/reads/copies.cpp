@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -56,7 +57,7 @@ class Assessment {
     const bool is_whole = !reads_.empty() && census_.down.empty() && !census_.has_faults;
     const bool have_all_answered =
         out_.unread.empty() ||
-        (is_whole && !out_.answers.empty() && std::ranges::all_of(out_.unread, &CopyRead::disowns));
+        (is_whole && !out_.answers.empty() && algo::all_of(out_.unread, &CopyRead::disowns));
     const bool is_lost =
         have_all_answered && (is_whole || (!out_.answers.empty() && 2 * serving >= owners));
     out_.fate = {is_lost ? WriteFate::State::lost : WriteFate::State::unavailable, missed};
@@ -66,8 +67,7 @@ class Assessment {
     for (const CopyRead& each : reads_) {
       const NodeId node = each.read.via;
       const bool is_owner = !each.disowns && is_answered_read(each.read);
-      if (!is_owner || !can_blame(each) || std::ranges::count(census_.unrepaired, node) == 0)
-        continue;
+      if (!is_owner || !can_blame(each) || algo::count(census_.unrepaired, node) == 0) continue;
       out_.defects.push_back({"never-ready", node,
                               to_name(node) + " answered a direct read of " + key_ +
                                   ", but had still not passed `repaired`"});
@@ -83,7 +83,7 @@ class Assessment {
   void compare_replicas() {
     for (const CopyRead* const each : out_.unread) {
       if (each->disowns) continue;
-      if (can_blame(*each) && std::ranges::count(census_.unready, each->read.via) != 0) {
+      if (can_blame(*each) && algo::count(census_.unready, each->read.via) != 0) {
         out_.defects.push_back({"never-ready", each->read.via, unread_text(*each)});
       } else if (out_.undecided_by == nullptr) {
         out_.undecided_by = each;
@@ -131,7 +131,7 @@ class Assessment {
       return;
     }
     for (const CopyRead& each : reads_) {
-      if (!each.disowns || std::ranges::count(owners, each.read.via) == 0) continue;
+      if (!each.disowns || algo::count(owners, each.read.via) == 0) continue;
       out_.defects.push_back({"disowned", each.read.via,
                               to_name(each.read.via) + " is listed as an owner of " + key_ +
                                   ", but answers that it is none"});
@@ -156,8 +156,8 @@ class Assessment {
       if (copy.has_value && !agreement_.is_right(copy)) out_.stray = answer_with(copy);
     }
     const bool awaits_node = out_.best->result == ResultKind::not_found &&
-                             std::ranges::any_of(out_.unread, [this](const CopyRead* each) {
-                               return std::ranges::count(census_.mute, each->read.via) != 0;
+                             algo::any_of(out_.unread, [this](const CopyRead* each) {
+                               return algo::count(census_.mute, each->read.via) != 0;
                              });
     out_.is_settled = out_.stray == nullptr && !awaits_node;
   }
@@ -172,11 +172,11 @@ class Assessment {
   // A member that is down may still be an owner.
   [[nodiscard]] std::size_t needed() const {
     const auto may_own = [this](NodeId node) {
-      return std::ranges::any_of(reads_, [node](const CopyRead& each) {
-        return !each.owners || std::ranges::count(*each.owners, node) != 0;
+      return algo::any_of(reads_, [node](const CopyRead& each) {
+        return !each.owners || algo::count(*each.owners, node) != 0;
       });
     };
-    const auto absent = static_cast<std::size_t>(std::ranges::count_if(census_.down, may_own));
+    const auto absent = static_cast<std::size_t>(algo::count_if(census_.down, may_own));
     return std::min(reads_.size(), census_.copies - std::min<std::size_t>(census_.copies, absent));
   }
 

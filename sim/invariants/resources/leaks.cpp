@@ -1,8 +1,10 @@
 #include "sim/invariants/resources/leaks.hpp"
 
 #include <algorithm>
-#include <map>
 #include <tuple>
+
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -112,9 +114,9 @@ std::optional<ConfirmedLeak> leak_so_far(const SoakPlan& plan, const std::vector
 bool may_confirm(const SoakPlan& plan, const std::vector<Census>& all, std::int64_t max_growth) {
   if (all.size() <= kStallRounds) return true;
   if (all.size() > plan.rounds) return leak_so_far(plan, all, max_growth).has_value();
-  return std::ranges::any_of(all.front().nodes, [&](const auto& node) {
+  return algo::any_of(all.front().nodes, [&](const auto& node) {
     const std::vector<ResourceCounts> counts = counts_of(node.first, all);
-    return !counts.empty() && std::ranges::any_of(kGauges, [&](Gauge gauge) {
+    return !counts.empty() && algo::any_of(kGauges, [&](Gauge gauge) {
       return still_grows(counts, counts.size() - 1, gauge, plan.loses_power);
     });
   });
@@ -143,8 +145,8 @@ struct Moment {
 };
 
 // Moments are alike if the same nodes were running.
-std::map<std::vector<NodeId>, std::vector<Moment>> like_moments(const ResourceUsage& usage) {
-  std::map<std::vector<NodeId>, std::vector<Moment>> out;
+TreeMap<std::vector<NodeId>, std::vector<Moment>> like_moments(const ResourceUsage& usage) {
+  TreeMap<std::vector<NodeId>, std::vector<Moment>> out;
   const auto add = [&out](const Census& census, const PeerOutage* outage) {
     std::vector<NodeId> running;
     for (const auto& [node, counts] : census.nodes) running.push_back(node);

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <vector>
 
@@ -13,6 +12,7 @@
 #include "model/params.hpp"
 #include "model/resource_counts.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -47,7 +47,7 @@ struct Census {
     ResourceCounts counts{};
   };
   MonotonicTime at{};
-  std::map<NodeId, Node> nodes{};
+  TreeMap<NodeId, Node> nodes{};
 };
 
 struct PeerOutage {
@@ -84,8 +84,8 @@ struct IdleSpan {
   MonotonicTime ended{};
   std::vector<NodeId> down{};
   // By sender, for each second since `began`. Silent seconds at the end are missing.
-  std::map<NodeId, std::vector<Second>> sent{};
-  std::map<Transfer, Repeats> transfers{};  // only if no node is down
+  TreeMap<NodeId, std::vector<Second>> sent{};
+  TreeMap<Transfer, Repeats> transfers{};  // only if no node is down
 };
 
 struct ResourceUsage {

@@ -5,9 +5,8 @@
 // committed anything beyond the target, even if the follower began later.
 #pragma once
 
-#include <map>
-
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -25,7 +24,7 @@ class CatchUpTargets {
       // After a restore, a leader may commit the same indexes again.
       if (is_restored_) times.erase(times.lower_bound(commit->index), times.end());
       if (times.empty() || times.rbegin()->first < commit->index)
-        times.emplace_hint(times.end(), commit->index, at);
+        times.emplace_last(commit->index, at);
     } else if (is_any<fact::DiskRestored>(fact)) {
       is_restored_ = true;
     }
@@ -46,8 +45,8 @@ class CatchUpTargets {
   }
 
  private:
-  std::map<NodeId, std::map<GroupId, LogIndex>> targets_;
-  std::map<GroupId, std::map<LogIndex, MonotonicTime>> commits_;  // by leaders
+  TreeMap<NodeId, TreeMap<GroupId, LogIndex>> targets_;
+  TreeMap<GroupId, TreeMap<LogIndex, MonotonicTime>> commits_;  // by leaders
   bool is_restored_ = false;
 };
 

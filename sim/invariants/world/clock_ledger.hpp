@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <utility>
 #include <vector>
 
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -42,7 +42,7 @@ class ClockLedger {
 
  private:
   using Changes = std::vector<std::pair<MonotonicTime, fact::ClockChanged>>;
-  std::map<std::pair<NodeId, ClientId>, Changes> changes_;
+  TreeMap<std::pair<NodeId, ClientId>, Changes> changes_;
 };
 
 }  // namespace rejoin::sim

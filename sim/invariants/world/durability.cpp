@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -17,7 +18,7 @@ bool may_return(const World& world, const ShadowNode& node) {
 
 // The common case, which needs no comparison of versions.
 bool is_on_running_node(const World& world, const KeyHistory& history, RequestId write) {
-  return std::ranges::any_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
+  return algo::any_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
     return each.record && each.record->origin == write && each.node->up &&
            (each.node->member || may_return(world, *each.node));
   });
@@ -27,7 +28,7 @@ bool is_on_running_node(const World& world, const KeyHistory& history, RequestId
 // delete they applied.
 bool has_value_to_hide(const World& world, const KeyHistory& history) {
   return world.system().names_writes &&
-         std::ranges::any_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
+         algo::any_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
            return each.record && !each.record->deleted && each.node->up &&
                   world.map().owns(each.node->node, history.partition);
          });
@@ -36,7 +37,7 @@ bool has_value_to_hide(const World& world, const KeyHistory& history) {
 // Whether two deletes remove the same values, because no value was written between them.
 bool are_equal_deletes(const World& world, const Operation& first, const Operation& second) {
   if (first.kind != OperationKind::remove || second.kind != OperationKind::remove) return false;
-  return std::ranges::all_of(world.history_of(first.key)->writes, [&](const Operation& each) {
+  return algo::all_of(world.history_of(first.key)->writes, [&](const Operation& each) {
     return each.kind == OperationKind::remove || world.older(each.id, first.id) ||
            world.older(second.id, each.id);
   });
@@ -84,7 +85,7 @@ bool Durability::may_be_deleted(const World& world, const KeyHistory& history, R
     return record == nullptr || record->deleted;
   };
   return std::any_of(history.deletes.rbegin(), history.deletes.rend(), may_follow) &&
-         std::ranges::any_of(world.map().owners_of(history.partition), has_no_value);
+         algo::any_of(world.map().owners_of(history.partition), has_no_value);
 }
 
 bool Durability::has(const World& world, const ShadowNode& node, const KeyHistory& history,
@@ -105,7 +106,7 @@ Durability::Copies Durability::locate(const World& world, const KeyHistory& hist
   const auto found = [&](const ShadowNode& node, bool is_in_reach) {
     if (!may_return(world, node)) return;
     out.is_in_reach |= is_in_reach;
-    if (std::ranges::count(out.holders, node.node) == 0) out.holders.push_back(node.node);
+    if (algo::count(out.holders, node.node) == 0) out.holders.push_back(node.node);
   };
   const auto stands_in = [&](RequestId version) { return covers(world, version, missing); };
   // Until a node has read its disk, nobody knows which unsynced writes it has kept.
@@ -118,7 +119,7 @@ Durability::Copies Durability::locate(const World& world, const KeyHistory& hist
     if (record && record->any_origin(stands_in)) {
       found(*node, node->up && (!missing.is_stranded || world.map().owns(node->node, partition)));
     } else if (world.logs().awaits_apply(node->node, missing.write) ||
-               (out.holders.empty() && std::ranges::any_of(node->torn, may_be_kept))) {
+               (out.holders.empty() && algo::any_of(node->torn, may_be_kept))) {
       found(*node, false);
     }
   }
@@ -139,7 +140,7 @@ Durability::Copies Durability::locate(const World& world, const KeyHistory& hist
 
 Durability::Missing& Durability::add(const KeyHistory& history, const Missing& missing) {
   std::vector<Missing>& all = missing_[history.number];
-  const auto known = std::ranges::find(all, missing.write, &Missing::write);
+  const auto known = algo::find(all, missing.write, &Missing::write);
   return known != all.end() ? *known : all.emplace_back(missing);
 }
 
@@ -171,13 +172,13 @@ void Durability::review(const World& world, FactTime now, const KeyHistory* hist
       };
       // A node that has lost its tombstone does not hold the delete by being empty.
       each->is_undone = each->was_on_disk && !world.has_primaries()
-                            ? std::ranges::any_of(owners, keeps_value)
-                            : std::ranges::none_of(owners, has_it);
+                            ? algo::any_of(owners, keeps_value)
+                            : algo::none_of(owners, has_it);
     }
     // One step may take the tombstone from some nodes and the value from the others, in any order.
     if (each->is_undone && !world.has_primaries() && each->gone && each->gone->at == now.at &&
         world.find_write(each->write)->kind == OperationKind::remove) {
-      each->is_undone = std::ranges::any_of(history->stored->holders, [](const auto& holder) {
+      each->is_undone = algo::any_of(history->stored->holders, [](const auto& holder) {
         return holder.record && !holder.record->deleted;
       });
     }
@@ -231,7 +232,7 @@ void Durability::before_stored(const World& world, FactTime now, const ShadowNod
   // If former owners still take writes, the history of the key goes on there, and skips nothing.
   if (const auto found = missing_.find(key.history->number);
       held != nullptr && found != missing_.end()) {
-    std::erase_if(found->second, [&](const Missing& each) {
+    algo::erase_if(found->second, [&](const Missing& each) {
       return each.is_stranded && !world.older(written.origin, each.write) &&
              written.origin != each.write &&
              held->any_origin([&](RequestId origin) { return covers(world, origin, each); });
@@ -312,7 +313,7 @@ void Durability::on_committed_by_twin(const World& world, FactTime now, const Ke
       const RequestId remove = history.writes[position].id;
       return remove != write.id && !world.older(remove, earlier->id);
     };
-    if (!stored.replaced && std::ranges::any_of(history.deletes, may_delete_it)) continue;
+    if (!stored.replaced && algo::any_of(history.deletes, may_delete_it)) continue;
     Missing& missing = skip(world, now, history, *earlier);
     missing.is_final = true;
     if (missing.gone->event == now.event) missing.skipped_by = stored.node;
@@ -358,7 +359,7 @@ void Durability::on_rejected(const World& world, const fact::RecordWritten& writ
   const KeyHistory* const history = world.history_of(written.key);
   const auto found = history == nullptr ? missing_.end() : missing_.find(history->number);
   if (found == missing_.end()) return;
-  std::erase_if(found->second, [&](const Missing& each) {
+  algo::erase_if(found->second, [&](const Missing& each) {
     return !each.is_final && covers(world, written.origin, each);
   });
 }
@@ -439,7 +440,7 @@ void Durability::on_fact(const World& world, FactTime now, const ShadowNode& nod
   } else if (const auto* repaired = std::get_if<fact::RepairCompleted>(&fact)) {
     for (auto& [number, all] : missing_) {
       if (world.histories()[number]->partition != repaired->partition) continue;
-      std::erase_if(all, [](const Missing& each) { return each.is_stranded && !each.gone; });
+      algo::erase_if(all, [](const Missing& each) { return each.is_stranded && !each.gone; });
     }
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
     review_node(world, now, node, wiped->part == "consensus" ? kAllHints : 0);

@@ -25,11 +25,10 @@
 
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/world/shadow.hpp"
 
 namespace rejoin::sim {
@@ -89,7 +88,7 @@ class Durability {
   // The nodes that have a copy of the write, and may return with it.
   [[nodiscard]] std::vector<NodeId> holders_of(const World& world, const Operation& write) const;
   // The hints that have not ended, with their positions in their holders' logs.
-  [[nodiscard]] const std::map<Hint, std::uint64_t>& hints() const { return hints_; }
+  [[nodiscard]] const TreeMap<Hint, std::uint64_t>& hints() const { return hints_; }
 
   // Except in before_stored, the world has absorbed the fact.
   void before_stored(const World& world, FactTime now, const ShadowNode& node, const ShadowKey& key,
@@ -157,16 +156,16 @@ class Durability {
   void review_missing(const World& world, FactTime now);
 
   std::uint32_t read_quorum_;
-  std::map<std::size_t, std::vector<Missing>> missing_;  // by KeyHistory::number
-  std::map<Hint, std::uint64_t> hints_;
-  std::map<NodeId, std::uint64_t> hints_durable_;
-  std::map<RequestId, std::uint64_t> given_up_;  // stored writes, and the order of their timeout
-  std::set<RequestId> outranked_;  // rejected by some store in favour of an older version
-  std::set<RequestId> backed_up_;
+  TreeMap<std::size_t, std::vector<Missing>> missing_;  // by KeyHistory::number
+  TreeMap<Hint, std::uint64_t> hints_;
+  TreeMap<NodeId, std::uint64_t> hints_durable_;
+  TreeMap<RequestId, std::uint64_t> given_up_;  // stored writes, and the order of their timeout
+  TreeSet<RequestId> outranked_;  // rejected by some store in favour of an older version
+  TreeSet<RequestId> backed_up_;
   FlatMap<bool, RequestId> applied_deletes_;
-  std::map<RequestId, TwinWrite> twin_writes_;
-  std::set<PartitionId> led_by_twin_;  // whose newest primary is a twin
-  std::set<PartitionId> unverified_;   // whose primary may lack what another one has acknowledged
+  TreeMap<RequestId, TwinWrite> twin_writes_;
+  TreeSet<PartitionId> led_by_twin_;  // whose newest primary is a twin
+  TreeSet<PartitionId> unverified_;   // whose primary may lack what another one has acknowledged
 };
 
 }  // namespace rejoin::sim

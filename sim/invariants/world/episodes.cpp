@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/operator.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -15,7 +17,7 @@ bool is_promotion(const Setback& setback) {
 }
 
 bool is_being_copied(const World& world, PartitionId partition) {
-  return std::ranges::any_of(world.map().owners_of(partition), [&](NodeId owner) {
+  return algo::any_of(world.map().owners_of(partition), [&](NodeId owner) {
     return world.node(owner).repairing.contains(partition);
   });
 }
@@ -27,7 +29,7 @@ bool is_unaware_former_owner(const World& world, const ShadowNode& node, Partiti
 
 // Former owners that have not heard of the newest map may still acknowledge writes on their own.
 bool has_former_quorum(const World& world, const Episode& episode, PartitionId partition) {
-  std::set<NodeId> former;
+  TreeSet<NodeId> former;
   for (const Setback& each : episode.setbacks) {
     if (is_unaware_former_owner(world, world.node(each.node), partition)) former.insert(each.node);
   }
@@ -55,17 +57,17 @@ bool disks_agree(const World& world, PartitionId partition) {
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
   const auto is_everywhere = [&](ShadowNode::Place place) {
     const auto& record = place.record();
-    return !record || record->erased || std::ranges::all_of(owners, [&](NodeId owner) {
+    return !record || record->erased || algo::all_of(owners, [&](NodeId owner) {
       const ShadowRecord* const other = place.of->remembered_by(world.node(owner));
       return other == nullptr ? record->deleted
                               : std::ranges::is_permutation(record->origins(), other->origins());
     });
   };
-  return std::ranges::all_of(owners, [&](NodeId owner) {
+  return algo::all_of(owners, [&](NodeId owner) {
     const ShadowNode& node = world.node(owner);
     const auto* const places = node.records.find(partition.value);
     return node.volatile_changes == 0 &&
-           (places == nullptr || std::ranges::all_of(*places, is_everywhere));
+           (places == nullptr || algo::all_of(*places, is_everywhere));
   });
 }
 
@@ -131,7 +133,7 @@ void Episodes::absorb(const World& world, FactTime now, NodeId node, const Fact&
   for (auto next = open_.begin(); next != open_.end();) {
     const PartitionId partition = *next++;
     if (!world.map().takes_writes(node, partition) &&
-        std::ranges::count(all_.at(partition).back().setbacks, node, &Setback::node) != 0)
+        algo::count(all_.at(partition).back().setbacks, node, &Setback::node) != 0)
       end_if_repaired(world, now.at, partition);
   }
 }
@@ -144,7 +146,7 @@ void Episodes::absorb_map(const World& world, FactTime now, const fact::MapAppli
   const std::size_t partitions = std::min(before->partition_count(), map_->partition_count());
   for (PartitionId p(0); p.value < partitions; p = p.next()) {
     std::vector<NodeId> former = before->owners_of(p);
-    std::erase_if(former, [&](NodeId node) { return map_->owns(node, p); });
+    algo::erase_if(former, [&](NodeId node) { return map_->owns(node, p); });
     if (former.size() <= world.copies_wanted() / 2) continue;
     for (const NodeId node : former) add(world, p, {Setback::Kind::eviction, node, now});
     for (const NodeId node : map_->owners_of(p)) {
@@ -177,7 +179,7 @@ void Episodes::absorb_harm(const World& world, FactTime now, NodeId id,
   // A leader's followers also record epochs, which the shadow of a store does not show.
   if (world.has_primaries()) return add(world, loss);
   const ShadowNode& node = world.node(id);
-  std::set<PartitionId> partitions;
+  TreeSet<PartitionId> partitions;
   for (std::size_t i = node.changes.size() - node.volatile_changes; i < node.changes.size(); ++i)
     partitions.insert(node.changes[i].place.of->partition);
   for (const ShadowNode::Change& change : node.torn) partitions.insert(change.place.of->partition);
@@ -223,25 +225,24 @@ void Episodes::add(const World& world, PartitionId partition, const Setback& set
   const auto is_same = [&setback](const Setback& each) {
     return each.kind == setback.kind && each.node == setback.node;
   };
-  if (std::ranges::none_of(episode.setbacks, is_same)) episode.setbacks.push_back(setback);
+  if (algo::none_of(episode.setbacks, is_same)) episode.setbacks.push_back(setback);
 }
 
 void Episodes::end_if_agreed(const World& world, MonotonicTime at, PartitionId partition) {
   if (!open_.contains(partition)) return;
   Episode& episode = all_.at(partition).back();
-  if (std::ranges::any_of(episode.setbacks, is_promotion))
-    end_if_repaired(world, at - 1ns, partition);
+  if (algo::any_of(episode.setbacks, is_promotion)) end_if_repaired(world, at - 1ns, partition);
   if (world.has_primaries() || at < episode.next_comparison) return;
   episode.next_comparison = at + 100ms;  // A comparison visits every key.
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
   const auto is_repaired = [&episode](NodeId owner) { return episode.repaired.contains(owner); };
   // The episode waits only for another owner, which may take as long as the outage.
-  if (owners.size() < episode.replicas && std::ranges::all_of(owners, is_repaired)) return;
+  if (owners.size() < episode.replicas && algo::all_of(owners, is_repaired)) return;
   const auto is_known = [&](NodeId owner) {
     return world.node(owner).up && !starting_.contains(owner) &&
            !world.ledger().had_twin_since(owner, at);
   };
-  if (!std::ranges::all_of(owners, is_known) || !disks_agree(world, partition)) return;
+  if (!algo::all_of(owners, is_known) || !disks_agree(world, partition)) return;
   episode.repaired.insert(owners.begin(), owners.end());
   end_if_repaired(world, at - 1ns, partition);
 }
@@ -251,22 +252,22 @@ void Episodes::end_if_repaired(const World& world, MonotonicTime at, PartitionId
   Episode& episode = all_.at(partition).back();
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
   // After a rollback, logs may differ at one index and term, which no repair notices.
-  if (std::ranges::count(episode.setbacks, Setback::Kind::rollback, &Setback::kind) != 0) return;
+  if (algo::count(episode.setbacks, Setback::Kind::rollback, &Setback::kind) != 0) return;
   const fact::InSyncChanged* const leadership = world.leadership_of(partition);
   // A node that is in sync can fall behind before its promotion takes effect.
   const auto may_be_pending = [at](const Setback& each) {
     return is_promotion(each) && at <= each.when.at + kPromotionTimeout;
   };
-  if (std::ranges::any_of(episode.setbacks, may_be_pending)) return;
+  if (algo::any_of(episode.setbacks, may_be_pending)) return;
   const auto is_whole = [&](NodeId owner) {
     const ShadowNode& node = world.node(owner);
     return node.up && node.member && !node.repairing.contains(partition) &&
            episode.repaired.contains(owner) &&
-           (leadership == nullptr || std::ranges::count(leadership->in_sync, owner) != 0);
+           (leadership == nullptr || algo::count(leadership->in_sync, owner) != 0);
   };
   const Voters* const voters = world.logs().voters_of(partition);
   if (has_former_quorum(world, episode, partition)) return;
-  if (owners.size() < episode.replicas || !std::ranges::all_of(owners, is_whole) ||
+  if (owners.size() < episode.replicas || !algo::all_of(owners, is_whole) ||
       (voters != nullptr && !voters->lost_majority().empty()))
     return;
   episode.until = at;

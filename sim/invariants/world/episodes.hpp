@@ -10,11 +10,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/world/shadow.hpp"
 
 namespace rejoin::sim {
@@ -42,7 +41,7 @@ struct Episode {
   std::vector<Setback> setbacks{};  // never empty
   std::size_t replicas = 0;         // at its beginning
   MonotonicTime until = kForever;
-  std::set<NodeId> repaired{};  // while it lasts: the owners that need no further repair
+  TreeSet<NodeId> repaired{};  // while it lasts: the owners that need no further repair
   MonotonicTime next_comparison{};
 };
 
@@ -63,7 +62,7 @@ class Episodes {
   void add(const World& world, const Setback& setback);
 
   [[nodiscard]] bool has_open() const { return !open_.empty(); }
-  [[nodiscard]] const std::map<PartitionId, std::vector<Episode>>& all() const { return all_; }
+  [[nodiscard]] const TreeMap<PartitionId, std::vector<Episode>>& all() const { return all_; }
 
  private:
   void add(const World& world, PartitionId partition, const Setback& setback);
@@ -72,11 +71,11 @@ class Episodes {
   void absorb_rejection(NodeId node, MonotonicTime started);
   void end_if_repaired(const World& world, MonotonicTime at, PartitionId partition);
 
-  std::map<PartitionId, std::vector<Episode>> all_;
-  std::set<PartitionId> open_;
-  std::set<NodeId> damaged_;                 // on disks that they have not read since
-  std::set<NodeId> starting_;                // that have not said yet what they recovered
-  std::map<NodeId, Setback> promotions_;     // the last of each node
+  TreeMap<PartitionId, std::vector<Episode>> all_;
+  TreeSet<PartitionId> open_;
+  TreeSet<NodeId> damaged_;                  // on disks that they have not read since
+  TreeSet<NodeId> starting_;                 // that have not said yet what they recovered
+  TreeMap<NodeId, Setback> promotions_;      // the last of each node
   Epoch epoch_;                              // of the map
   std::shared_ptr<const PartitionMap> map_;  // the newest
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 const FaultLedger::Node& FaultLedger::of(NodeId node) const {
@@ -81,14 +83,14 @@ NodeId FaultLedger::absorb_halt(NodeId id, HaltCode code) {
   Node& node = nodes_[id];
   const auto is_permanent = [](const auto& each) { return each.second.is_permanent; };
   const bool is_gone = code == HaltCode::corrupt
-                           ? std::ranges::any_of(node.harm, is_permanent)
+                           ? algo::any_of(node.harm, is_permanent)
                            : code == HaltCode::departed && node.is_ordered_out;
   return is_gone && !std::exchange(node.is_gone, true) ? id : NodeId();
 }
 
 bool FaultLedger::was_harmed(NodeId node, std::string_view file, MonotonicTime since) const {
   const std::string_view component = file.substr(0, file.find('.'));
-  return std::ranges::any_of(of(node).harm, [&](const auto& each) {
+  return algo::any_of(of(node).harm, [&](const auto& each) {
     return each.second.until > since && each.first.starts_with(component);
   });
 }

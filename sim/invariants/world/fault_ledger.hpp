@@ -9,12 +9,12 @@
 //    process.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -51,7 +51,7 @@ class FaultLedger {
     bool is_permanent = false;  // otherwise it ends with this process
   };
   struct Node {
-    std::map<std::string, Harm> harm{};  // by file
+    TreeMap<std::string, Harm> harm{};  // by file
     std::optional<MonotonicTime> lost_data{};
     std::optional<MonotonicTime> twin_ended{};
     std::uint32_t twins = 0;
@@ -67,7 +67,7 @@ class FaultLedger {
   static void absorb_harm(MonotonicTime at, Node& node, const fact::DiskHarmed& harmed);
   NodeId absorb_halt(NodeId id, HaltCode code);
 
-  std::map<NodeId, Node> nodes_;
+  TreeMap<NodeId, Node> nodes_;
   bool has_faults_ = false;
   bool is_reconfigured_ = false;
   bool has_forced_cluster_ = false;

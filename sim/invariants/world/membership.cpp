@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -98,7 +99,7 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
     node.applied = LogIndex();
     node.repairing.clear();
     node.fenced.clear();
-    std::erase_if(led_, [&node](const auto& each) { return each.second.node == node.node; });
+    algo::erase_if(led_, [&node](const auto& each) { return each.second.node == node.node; });
   } else if (const auto* primary = std::get_if<fact::BecamePrimary>(&fact)) {
     auto& known = primaries_[primary->partition];
     known = std::max(known, {primary->epoch, node.node});
@@ -121,7 +122,7 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
     }
   } else if (const auto* lost = std::get_if<fact::LostLeadership>(&fact)) {
     if (lost->group == kClusterGroup) lead(node, false);
-    std::erase_if(led_, [&](const auto& each) {
+    algo::erase_if(led_, [&](const auto& each) {
       return each.second.node == node.node && group_of_partition(each.first) == lost->group;
     });
   } else if (const auto* shown = std::get_if<fact::LeadingShown>(&fact)) {
@@ -184,7 +185,7 @@ void ShadowMembership::absorb_cluster(MonotonicTime at, ShadowNode& node, const 
 
 void ShadowMembership::set_map(std::shared_ptr<const PartitionMap> map) {
   map_ = std::move(map);
-  has_ownerless_ = std::ranges::any_of(map_->owners, [](const auto& its) { return its.empty(); });
+  has_ownerless_ = algo::any_of(map_->owners, [](const auto& its) { return its.empty(); });
 }
 
 void ShadowMembership::absorb_map(const fact::MapApplied& applied) {

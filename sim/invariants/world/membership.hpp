@@ -6,12 +6,11 @@
 //    is not a member.
 #pragma once
 
-#include <map>
 #include <memory>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/clusters.hpp"
 #include "sim/invariants/voters.hpp"
 #include "sim/invariants/world/shadow.hpp"
@@ -21,7 +20,7 @@ namespace rejoin::sim {
 class ShadowMembership {
  public:
   [[nodiscard]] const ShadowNode& node(NodeId node) const;
-  [[nodiscard]] const std::map<NodeId, ShadowNode>& nodes() const { return nodes_; }
+  [[nodiscard]] const TreeMap<NodeId, ShadowNode>& nodes() const { return nodes_; }
   // The newest map that any node applied; never null (epoch 0, no owners, before the first).
   [[nodiscard]] const PartitionMap& map() const { return *map_; }
   [[nodiscard]] const std::vector<fact::MemberInfo>& members() const { return members_; }
@@ -76,16 +75,16 @@ class ShadowMembership {
 
   std::uint32_t partitions_;
   ClusterShape::Leaders leading_;
-  std::map<PartitionId, std::pair<std::uint64_t, NodeId>> primaries_;  // with their epochs
+  TreeMap<PartitionId, std::pair<std::uint64_t, NodeId>> primaries_;  // with their epochs
   struct Tenure {
     NodeId node;
     std::uint64_t since = 0;
   };
-  std::map<PartitionId, Tenure> led_;
-  std::map<PartitionId, fact::InSyncChanged> leaderships_;
-  std::map<NodeId, ShadowNode> nodes_;
+  TreeMap<PartitionId, Tenure> led_;
+  TreeMap<PartitionId, fact::InSyncChanged> leaderships_;
+  TreeMap<NodeId, ShadowNode> nodes_;
   std::vector<ShadowNode*> by_id_;
-  std::set<NodeId> leaders_;  // as far as they know themselves
+  TreeSet<NodeId> leaders_;  // as far as they know themselves
   std::shared_ptr<const PartitionMap> map_;
   bool has_ownerless_ = false;  // some partition of map_
   std::vector<fact::MemberInfo> members_;

@@ -1,11 +1,11 @@
 // The Raft logs of partitions: which nodes hold a write that their stores have yet to apply.
 #pragma once
 
-#include <map>
 #include <utility>
 
 #include "model/facts.hpp"
 #include "model/flat_map.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/voters.hpp"
 
 namespace rejoin::sim {
@@ -39,13 +39,13 @@ class PartitionLogs {
     LogIndex last;
     Term last_term;
     LogIndex applied;  // by this process, before the entry that it is applying
-    std::map<LogIndex, std::uint64_t> unapplied{};  // the digests of this process's new entries
+    TreeMap<LogIndex, std::uint64_t> unapplied{};  // the digests of this process's new entries
   };
 
   void absorb_entries(const FactSource& source, GroupId group, const Fact& fact);
 
-  std::map<NodeId, std::map<GroupId, Log>> logs_;
-  std::map<GroupId, Voters> voters_;
+  TreeMap<NodeId, TreeMap<GroupId, Log>> logs_;
+  TreeMap<GroupId, Voters> voters_;
   FlatMap<Position, RequestId> committed_;
   Position applying_;
 };

@@ -1,9 +1,9 @@
 // The preloaded keys of a World. A key gets shadow state only when something happens to it; until
 // then it is known to be durable on its first owners, and nowhere else.
-#include <algorithm>
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -113,7 +113,7 @@ void World::shadow_affected(const FactSource& source, const Fact& fact) {
     if (applied->map == nullptr || applied->map->partition_count() != partition_count()) return;
     for (std::uint32_t p = 0; p < partition_count(); ++p) {
       const auto had_it = [&](NodeId node) { return first.owns(node, PartitionId(p)); };
-      if (!std::ranges::all_of(applied->map->owners[p], had_it)) shadow_preloaded(PartitionId(p));
+      if (!algo::all_of(applied->map->owners[p], had_it)) shadow_preloaded(PartitionId(p));
     }
   } else if (is_any<fact::DiskWiped, fact::DiskBackedUp, fact::DiskRestored>(fact) ||
              (recovered != nullptr && recovered->up_to < preloaded()->keys.count)) {

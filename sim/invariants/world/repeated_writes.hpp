@@ -2,8 +2,7 @@
 // loses a write, and a delayed try of it then reaches the new primary.
 #pragma once
 
-#include <set>
-
+#include "model/tree_map.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -24,7 +23,7 @@ class RepeatedWrites {
   [[nodiscard]] bool contains(RequestId write) const { return repeated_.contains(write); }
 
  private:
-  std::set<RequestId> repeated_;
+  TreeSet<RequestId> repeated_;
 };
 
 }  // namespace rejoin::sim

@@ -1,6 +1,6 @@
 #include "sim/invariants/world/shadow.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 
 namespace rejoin::sim {
 
@@ -14,9 +14,8 @@ NodeState ShadowNode::state() const {
 std::vector<ShadowNode::Place> ShadowNode::records_of(PartitionId partition) const {
   const std::vector<Place>* const all = records.find(partition.value);
   std::vector<Place> out = all == nullptr ? std::vector<Place>() : *all;
-  std::erase_if(out, [](Place place) { return !place.record(); });
-  // A node has a key once in a partition: no ties.
-  std::sort(out.begin(), out.end(), [](Place a, Place b) { return a.of->key < b.of->key; });
+  algo::erase_if(out, [](Place place) { return !place.record(); });
+  algo::stable_sort(out, [](Place a, Place b) { return a.of->key < b.of->key; });
   return out;
 }
 

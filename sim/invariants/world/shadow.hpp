@@ -7,10 +7,10 @@
 #include <limits>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/facts.hpp"
 #include "model/flat_map.hpp"
@@ -18,6 +18,7 @@
 #include "model/partition_map.hpp"
 #include "model/preload.hpp"
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -44,7 +45,7 @@ struct ShadowRecord {
   }
   template <class Predicate>
   [[nodiscard]] bool any_origin(Predicate is) const {
-    return is(origin) || std::any_of(others.begin(), others.end(), is);
+    return is(origin) || algo::any_of(others, is);
   }
 };
 
@@ -101,7 +102,7 @@ struct ShadowNode {
   MonotonicTime member_since{};
   LogIndex applied;                         // of the cluster group, in this life
   std::shared_ptr<const PartitionMap> map;  // the last that it has applied; may be null
-  std::set<PartitionId> repairing;          // not by passes of upkeep
+  TreeSet<PartitionId> repairing;           // not by passes of upkeep
   std::uint64_t durable_seq = 0;
   // By partition, each that it ever had. The volatile view; when it is down, what is surely on
   // disk.
@@ -114,7 +115,7 @@ struct ShadowNode {
   // Rolled back by the last crash. Of these a prefix may have reached the disk all the same; the
   // node says how far when it has read its disk (StoreRecovered).
   std::vector<Change> torn;
-  std::set<PartitionId> fenced{};  // This process rejects reads of these partitions.
+  TreeSet<PartitionId> fenced{};  // This process rejects reads of these partitions.
 
   [[nodiscard]] NodeState state() const;
   // Those that it has of the partition, `erased` ones too, in order of their keys.

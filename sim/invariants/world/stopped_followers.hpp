@@ -2,10 +2,10 @@
 // members, but count towards no quorum of that partition.
 #pragma once
 
-#include <set>
 #include <utility>
 
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -26,7 +26,7 @@ class StoppedFollowers {
   }
 
  private:
-  std::set<std::pair<NodeId, PartitionId>> stopped_;
+  TreeSet<std::pair<NodeId, PartitionId>> stopped_;
 };
 
 }  // namespace rejoin::sim

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 namespace {
@@ -79,7 +81,7 @@ void ShadowStores::make_durable(ShadowNode& node, std::uint64_t up_to) const {
 }
 
 void ShadowStores::remove_record(ShadowNode& node, ShadowKey& key, std::uint64_t seq) {
-  const auto holder = std::ranges::find(key.holders, &node, &ShadowKey::Holder::node);
+  const auto holder = algo::find(key.holders, &node, &ShadowKey::Holder::node);
   if (holder == key.holders.end()) return;
   change(node, seq, {.of = &key, .holder = static_cast<std::size_t>(holder - key.holders.begin())},
          std::nullopt);

@@ -1,10 +1,11 @@
 #include "sim/invariants/world/version_order.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -63,7 +64,7 @@ void VersionOrder::absorb_client(MonotonicTime at, const Fact& fact) {
 
 // ---- Recording -------------------------------------------------------------------------------
 
-const std::map<Key, KeyHistory>& VersionOrder::keys() const {
+const TreeMap<Key, KeyHistory>& VersionOrder::keys() const {
   std::vector<std::pair<Key, std::size_t>> order;
   order.reserve(unsorted_.size());
   for (const auto& node : unsorted_) order.emplace_back(node.key(), order.size());
@@ -76,7 +77,7 @@ const std::map<Key, KeyHistory>& VersionOrder::keys() const {
 
 KeyHistory& VersionOrder::begin_history(ShadowKey& key) {
   constexpr std::size_t kCachedKeys = 1'000;  // an insertion into a larger map waits for memory
-  std::map<Key, KeyHistory> single;
+  TreeMap<Key, KeyHistory> single;
   key.history = &(keys_.size() < kCachedKeys ? keys_ : single)[key.key];
   if (!single.empty()) unsorted_.push_back(single.extract(single.begin()));
   key.history->number = histories_.size();
@@ -225,7 +226,7 @@ bool VersionOrder::seen_by(RequestId a, RequestId b) const {
 
 bool VersionOrder::seen_by(const KeyHistory& history, std::size_t a, std::size_t b) const {
   if (a >= b || !history.contexts) return false;
-  std::set<std::size_t> seen;
+  TreeSet<std::size_t> seen;
   std::vector<std::size_t> pending{b};
   while (!pending.empty()) {
     const std::size_t at = pending.back();
@@ -277,10 +278,10 @@ std::vector<std::size_t> VersionOrder::newest(const KeyHistory& history, const C
   }
   std::vector<std::size_t> out;
   for (auto at = candidates.rbegin(); at != candidates.rend(); ++at) {
-    const bool dominated =
-        history.orders[*at].superseding < latest ||
-        (history.contexts && std::any_of(candidates.begin(), candidates.end(),
-                                         [&](std::size_t c) { return older(history, *at, c); }));
+    const bool dominated = history.orders[*at].superseding < latest ||
+                           (history.contexts && algo::any_of(candidates, [&](std::size_t c) {
+                              return older(history, *at, c);
+                            }));
     if (!dominated) out.push_back(*at);
   }
   return out;
@@ -316,11 +317,11 @@ const Operation* VersionOrder::missed(const KeyHistory& history,
                                       const std::vector<std::size_t>& newest_writes) const {
   // Tombstones give the same answer as no record at all, whichever deletes they are of.
   const auto is_absent = [&] {
-    return std::ranges::all_of(observed, [this](RequestId seen) { return is_delete(seen); });
+    return algo::all_of(observed, [this](RequestId seen) { return is_delete(seen); });
   };
   for (auto at = newest_writes.rbegin(); at != newest_writes.rend(); ++at) {
     const Operation& candidate = history.writes[*at];
-    if (!std::ranges::all_of(observed, [&](RequestId seen) { return older(seen, candidate.id); }))
+    if (!algo::all_of(observed, [&](RequestId seen) { return older(seen, candidate.id); }))
       continue;
     if (!is_absent() || (candidate.kind == OperationKind::write && !delete_excuses(history, *at)))
       return &candidate;
@@ -392,9 +393,8 @@ Staleness VersionOrder::newer_than(const KeyHistory& history, std::span<const Re
   for (auto at = end; at != history.acknowledged.begin();) {
     --at;
     if (history.orders[*at].acknowledged < first_invoked) break;
-    const bool newer = std::all_of(positions.begin(), positions.end(), [&](std::size_t position) {
-      return older(history, position, *at);
-    });
+    const bool newer = algo::all_of(
+        positions, [&](std::size_t position) { return older(history, position, *at); });
     if (!newer) continue;
     ++out.versions;
     out.oldest = &history.writes[*at];

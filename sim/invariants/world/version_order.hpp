@@ -12,13 +12,13 @@
 //    of when its write is sent; it was invoked when its read was, and stands there in that order.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/world/shadow.hpp"
 
 namespace rejoin::sim {
@@ -29,7 +29,7 @@ class VersionOrder {
   // Whether a read at one level and a write at the other must share a replica: W + R > N.
   [[nodiscard]] bool levels_meet(Consistency write, Consistency read) const;
   [[nodiscard]] PartitionId partition_of_key(const Key& key) const;
-  [[nodiscard]] const std::map<Key, KeyHistory>& keys() const;
+  [[nodiscard]] const TreeMap<Key, KeyHistory>& keys() const;
   // The same, in the order in which they were first written; and one of them, or null.
   [[nodiscard]] const std::vector<const KeyHistory*>& histories() const { return histories_; }
   [[nodiscard]] const KeyHistory* history_of(const Key& key) const;
@@ -185,8 +185,8 @@ class VersionOrder {
   RequestId last_read_;                   // that ended, and is forgotten next
   std::unique_ptr<Preloaded> preloaded_;  // null without preloaded keys
   // New histories wait in `unsorted_` until keys() is called, which most runs do only at their end.
-  mutable std::map<Key, KeyHistory> keys_;
-  mutable std::vector<std::map<Key, KeyHistory>::node_type> unsorted_;
+  mutable TreeMap<Key, KeyHistory> keys_;
+  mutable std::vector<TreeMap<Key, KeyHistory>::node_type> unsorted_;
   std::vector<const KeyHistory*> histories_;
   FlatMap<std::unique_ptr<ShadowKey>, std::string_view> stored_;
   FlatMap<Call, RequestId> calls_;

@@ -1,8 +1,9 @@
 // The answers of Durability: whether each write is held, unavailable or lost.
 #include <algorithm>
 #include <functional>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/invariants/world/durability.hpp"
 
@@ -17,8 +18,8 @@ std::vector<const Operation*> Durability::unmerged_updates(const World& world,
     return each.kind == OperationKind::write || each.kind == OperationKind::remove;
   };
   std::vector<const Operation*> out;
-  if (!world.system().names_writes || std::ranges::any_of(history.writes, is_plain)) return out;
-  std::set<RequestId> held;
+  if (!world.system().names_writes || algo::any_of(history.writes, is_plain)) return out;
+  TreeSet<RequestId> held;
   for (const NodeId owner : world.live_owners(history.partition)) {
     const ShadowRecord* const record = world.stored(owner, history.stored->key);
     if (record == nullptr) continue;
@@ -53,7 +54,7 @@ bool Durability::is_served(const World& world, PartitionId partition) const {
                                   world.ledger().lost_data_since(id, node.member_since);
     return node.up && node.member && !awaits_admission && !node.fenced.contains(partition);
   };
-  const auto running = static_cast<std::size_t>(std::ranges::count_if(owners, serves));
+  const auto running = static_cast<std::size_t>(algo::count_if(owners, serves));
   return running >= read_quorum_ && 2 * running >= owners.size();
 }
 
@@ -67,7 +68,7 @@ std::vector<NodeId> Durability::holders_of(const World& world, const Operation& 
     }
   }
   std::vector<NodeId> out = locate(world, history, wanted).holders;
-  std::ranges::stable_sort(out);
+  algo::stable_sort(out);
   return out;
 }
 
@@ -87,7 +88,7 @@ bool Durability::is_held(const World& world, const KeyHistory& history,
   }
   if (is_absent || is_older || write.kind != OperationKind::remove) return is_absent && !is_older;
   // No owner runs. A deleted key needs no copy if no node can bring anything of it back.
-  return std::ranges::all_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
+  return algo::all_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
     return !each.record || world.ledger().is_gone(each.node->node);
   });
 }
@@ -99,7 +100,7 @@ std::vector<WriteFate> Durability::fates_of(const World& world, const KeyHistory
   const State absent = has_moved_on ? State::lost : State::unavailable;
   std::vector<WriteFate> out;
   const auto add = [&out](const WriteFate& fate) {
-    if (std::ranges::count(out, fate.write, &WriteFate::write) == 0) out.push_back(fate);
+    if (algo::count(out, fate.write, &WriteFate::write) == 0) out.push_back(fate);
   };
   if (const auto found = missing_.find(history.number); found != missing_.end()) {
     for (const Missing& each : found->second) {
@@ -123,7 +124,7 @@ std::vector<WriteFate> Durability::fates_of(const World& world, const KeyHistory
     add({!is_delete && may_be_deleted(world, history, write.id) ? State::held : absent, &write});
   }
   for (const Operation* const update : unmerged_updates(world, history)) add({absent, update});
-  std::ranges::stable_sort(out, std::greater(), [](const WriteFate& each) {
+  algo::stable_sort(out, std::greater(), [](const WriteFate& each) {
     return std::pair(each.when.has_value(), each.state);
   });
   return out;
@@ -141,7 +142,7 @@ WriteTally Durability::tally(const World& world, bool is_over) const {
     out.add(fate_of(world, *history, is_over));
   for (std::uint32_t p = 0; world.untouched_keys() != 0 && p < world.partition_count(); ++p) {
     const std::vector<NodeId>& owners = world.first_owners(PartitionId(p));
-    if (std::ranges::any_of(owners, [&world](NodeId id) { return world.node(id).up; })) continue;
+    if (algo::any_of(owners, [&world](NodeId id) { return world.node(id).up; })) continue;
     out.unavailable += world.untouched_keys(PartitionId(p));
   }
   return out;

@@ -8,7 +8,9 @@
 // 3. The further round trips of a MessageWeight continue at the new round-trip time.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/math.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/network/transit.hpp"
 
 namespace rejoin::sim {
@@ -30,7 +32,7 @@ MonotonicTime next_retransmission(MonotonicTime sent, MonotonicTime now,
 }  // namespace
 
 bool Transit::is_slowed(Address from, Address to) const {
-  return std::ranges::any_of(effects_.troubles(), [&](const Trouble& trouble) {
+  return algo::any_of(effects_.troubles(), [&](const Trouble& trouble) {
     return trouble.slows() && trouble.links.connects(from, to);
   });
 }
@@ -38,7 +40,7 @@ bool Transit::is_slowed(Address from, Address to) const {
 Transit::Journey& Transit::begin_journey(MonotonicTime now, const Sending& sending,
                                          const std::vector<Hop>* path) {
   if (journeys_.size() == journeys_.capacity()) {
-    std::erase_if(journeys_, [now](const Journey& each) { return each.over_at <= now; });
+    algo::erase_if(journeys_, [now](const Journey& each) { return each.over_at <= now; });
     journeys_.reserve(2 * journeys_.size());
   }
   journeys_.push_back({.sending = sending, .sent = now});
@@ -81,7 +83,7 @@ void Transit::send_rest(MonotonicTime now, Journey& journey) {
   journey.trips_from = at + journey.opening;
 }
 
-std::map<std::uint64_t, Retimed> Transit::retime(MonotonicTime now, const LinkSet& links) {
+TreeMap<std::uint64_t, Retimed> Transit::retime(MonotonicTime now, const LinkSet& links) {
   const auto is_concerned = [&](const Journey& journey) {
     return journey.over_at > now && links.connects(journey.sending.from, journey.sending.to);
   };
@@ -91,7 +93,7 @@ std::map<std::uint64_t, Retimed> Transit::retime(MonotonicTime now, const LinkSe
       (*each.pipes)[each.key].cancel(each.begin, each.length);
     }
   }
-  std::map<std::uint64_t, Retimed> out;
+  TreeMap<std::uint64_t, Retimed> out;
   for (Journey& journey : journeys_) {
     if (!is_concerned(journey)) continue;
     const MonotonicTime before = journey.trips_from + journey.trips_left;
@@ -124,7 +126,7 @@ std::map<std::uint64_t, Retimed> Transit::retime(MonotonicTime now, const LinkSe
     if (journey.message == 0) continue;
     out[journey.message] = {.left = journey.left, .arrival = arrival, .gain = before - arrival};
   }
-  std::erase_if(journeys_, [this](const Journey& journey) {
+  algo::erase_if(journeys_, [this](const Journey& journey) {
     return !is_slowed(journey.sending.from, journey.sending.to);
   });
   return out;

@@ -1,8 +1,8 @@
 #include "sim/kernel/network/link_effects.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 
 namespace rejoin::sim {
@@ -35,8 +35,8 @@ void LinkEffects::usual(const Impairment& what, const WeatherOptions& weather) {
 bool LinkEffects::end(EffectId id) {
   if (id.is_none()) return false;
   const auto is_it = [id](const auto& effect) { return effect.id == id; };
-  return std::erase_if(barriers_, is_it) + std::erase_if(clogs_, is_it) +
-             std::erase_if(troubles_, is_it) !=
+  return algo::erase_if(barriers_, is_it) + algo::erase_if(clogs_, is_it) +
+             algo::erase_if(troubles_, is_it) !=
          0;
 }
 
@@ -60,14 +60,13 @@ bool LinkEffects::is_down(const Barrier& barrier, MonotonicTime at) {
 }
 
 bool LinkEffects::is_cut(Address from, Address to, MonotonicTime at) const {
-  return std::any_of(barriers_.begin(), barriers_.end(), [&](const Barrier& barrier) {
+  return algo::any_of(barriers_, [&](const Barrier& barrier) {
     return is_down(barrier, at) && barrier.links.contains(from, to);
   });
 }
 
 bool LinkEffects::is_clogged(Address from, Address to) const {
-  return std::any_of(clogs_.begin(), clogs_.end(),
-                     [&](const Clog& clog) { return clog.links.contains(from, to); });
+  return algo::any_of(clogs_, [&](const Clog& clog) { return clog.links.contains(from, to); });
 }
 
 void LinkEffects::count_cut(Address from, Address to, MonotonicTime at,

@@ -1,9 +1,10 @@
 #include "sim/kernel/network/link_set.hpp"
 
 #include <algorithm>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 namespace {
@@ -23,7 +24,7 @@ LinkSet::Groups LinkSet::grouped(const std::vector<std::vector<Address>>& groups
   for (std::uint32_t g = 0; g < groups.size(); ++g) {
     for (const Address host : groups[g]) out.emplace_back(host, g + 1);
   }
-  std::stable_sort(out.begin(), out.end());
+  algo::stable_sort(out);
   const auto same_host = [](const auto& a, const auto& b) { return a.first == b.first; };
   out.erase(std::unique(out.begin(), out.end(), same_host), out.end());
   return out;
@@ -36,7 +37,7 @@ LinkSet LinkSet::pairs(std::vector<std::pair<Address, Address>> directed) {
   LinkSet out;
   out.kind_ = Kind::pairs;
   out.pairs_ = std::move(directed);
-  std::stable_sort(out.pairs_.begin(), out.pairs_.end());
+  algo::stable_sort(out.pairs_);
   out.pairs_.erase(std::unique(out.pairs_.begin(), out.pairs_.end()), out.pairs_.end());
   return out;
 }
@@ -63,13 +64,13 @@ LinkSet LinkSet::touching(std::vector<Address> hosts) {
 void LinkSet::adopt(Address host, Address beside) {
   for (Groups* groups : {&from_, &to_}) {
     const std::uint32_t group = group_of(*groups, beside);
-    std::erase_if(*groups, [host](const auto& item) { return item.first == host; });
+    algo::erase_if(*groups, [host](const auto& item) { return item.first == host; });
     if (group == 0) continue;
     groups->emplace_back(host, group);
-    std::stable_sort(groups->begin(), groups->end());
+    algo::stable_sort(*groups);
   }
-  std::erase_if(pairs_,
-                [host](const auto& pair) { return pair.first == host || pair.second == host; });
+  algo::erase_if(pairs_,
+                 [host](const auto& pair) { return pair.first == host || pair.second == host; });
   std::vector<std::pair<Address, Address>> more;
   for (const auto& [from, to] : pairs_) {
     if (from == beside) more.emplace_back(host, to);
@@ -77,7 +78,7 @@ void LinkSet::adopt(Address host, Address beside) {
   }
   if (more.empty()) return;
   pairs_.insert(pairs_.end(), more.begin(), more.end());
-  std::stable_sort(pairs_.begin(), pairs_.end());
+  algo::stable_sort(pairs_);
   pairs_.erase(std::unique(pairs_.begin(), pairs_.end()), pairs_.end());
 }
 
@@ -116,7 +117,7 @@ class LinkCounter {
  public:
   LinkCounter(const std::vector<const LinkSet*>& sets, const std::vector<Address>& hosts)
       : sets_(sets), hosts_(hosts) {
-    std::map<std::vector<std::uint32_t>, std::size_t> known;
+    TreeMap<std::vector<std::uint32_t>, std::size_t> known;
     std::vector<std::uint32_t> sides;
     for (const Address host : hosts) {
       sides.clear();
@@ -148,9 +149,8 @@ class LinkCounter {
   };
 
   [[nodiscard]] bool joined(Address from, Address to) const {
-    return std::any_of(sets_.begin(), sets_.end(), [&](const LinkSet* set) {
-      return set->joins(set->side(from), set->side(to));
-    });
+    return algo::any_of(
+        sets_, [&](const LinkSet* set) { return set->joins(set->side(from), set->side(to)); });
   }
   [[nodiscard]] bool is_known(Address host) const {
     return std::binary_search(hosts_.begin(), hosts_.end(), host);
@@ -164,7 +164,7 @@ class LinkCounter {
         pairs.emplace_back(from, to);
       }
     }
-    std::stable_sort(pairs.begin(), pairs.end());
+    algo::stable_sort(pairs);
     pairs.erase(std::unique(pairs.begin(), pairs.end()), pairs.end());
     return pairs.size();
   }

@@ -1,12 +1,13 @@
 #include "sim/kernel/network/network.hpp"
 
 #include <algorithm>
-#include <map>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/resident.hpp"
 
 namespace rejoin::sim {
@@ -19,7 +20,7 @@ Network::Network(const NetworkOptions& options, const TopologyOptions& topology,
   for (const TopologyOptions::Site& site : topology.sites) {
     placed_.insert(placed_.end(), site.hosts.begin(), site.hosts.end());
   }
-  std::stable_sort(placed_.begin(), placed_.end());
+  algo::stable_sort(placed_);
 }
 
 void Network::add_host(Address host, Address beside) {
@@ -45,7 +46,7 @@ std::uint64_t Network::reset_connections(const LinkSet& links) {
     for (const Address other : hosts_) {
       if (other == one.host || is_client(other)) continue;
       if (!links.contains(one.host, other) && !links.contains(other, one.host)) continue;
-      const auto peer = std::ranges::find(residents_, other, &ResidentHost::host);
+      const auto peer = algo::find(residents_, other, &ResidentHost::host);
       const bool has_power = peer != residents_.end();
       // Programs keep their first address, which is the number of their node.
       const NodeId node = has_power ? peer->node : NodeId(other.value);
@@ -57,13 +58,13 @@ std::uint64_t Network::reset_connections(const LinkSet& links) {
 }
 
 void Network::power_failed(Address host) {
-  std::erase_if(residents_, [host](const ResidentHost& each) { return each.host == host; });
+  algo::erase_if(residents_, [host](const ResidentHost& each) { return each.host == host; });
   const MonotonicTime last = carrier_.time() + kSendingTime;
   for (const Queued& each : queued_) {
     if (each.from != host || each.leaves_at <= last) continue;
     unsent_.insert(std::upper_bound(unsent_.begin(), unsent_.end(), each.number), each.number);
   }
-  std::erase_if(queued_, [host](const Queued& each) { return each.from == host; });
+  algo::erase_if(queued_, [host](const Queued& each) { return each.from == host; });
   streams_.drop_queued(host, last);
   transit_.clear_queues(host, hosts_);
 }
@@ -99,7 +100,7 @@ void Network::carry_datagram(Parcel&& parcel) {
     if (passage->is_slowed) transit_.follow(parcel, Duration{}, arrival);
     if (is_queued) {
       if (queued_.size() == queued_.capacity()) {
-        std::erase_if(queued_, [now](const Queued& each) { return each.leaves_at <= now; });
+        algo::erase_if(queued_, [now](const Queued& each) { return each.leaves_at <= now; });
         queued_.reserve(2 * queued_.size());
       }
       queued_.push_back({.number = parcel.number, .from = parcel.from, .leaves_at = passage->left});
@@ -244,7 +245,7 @@ void Network::release() {
 void Network::retime(const LinkSet& links) {
   // The remaining effects have already counted these messages.
   const EffectCounts counts = carrier_.counts();
-  const std::map<std::uint64_t, Retimed> retimed = transit_.retime(carrier_.time(), links);
+  const TreeMap<std::uint64_t, Retimed> retimed = transit_.retime(carrier_.time(), links);
   for (Queued& each : queued_) {
     const auto found = retimed.find(message_id(0, each.number));
     if (found != retimed.end()) each.leaves_at = found->second.left;

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/time.hpp"
 
 namespace rejoin::sim {
@@ -30,8 +31,8 @@ class Pipe {
   // `begin` is what begin_of answered for this length.
   void book(MonotonicTime begin, Duration length) {
     const MonotonicTime end = begin + length;
-    const auto next = std::find_if(booked_.begin(), booked_.end(),
-                                   [begin](const Booking& b) { return b.begin >= begin; });
+    const auto next =
+        algo::find_if(booked_, [begin](const Booking& b) { return b.begin >= begin; });
     const bool joins_next = next != booked_.end() && next->begin == end;
     if (next != booked_.begin() && std::prev(next)->end == begin) {
       std::prev(next)->end = joins_next ? next->end : end;
@@ -46,7 +47,7 @@ class Pipe {
   // Frees what was booked, as far as it is not forgotten.
   void cancel(MonotonicTime begin, Duration length) {
     const MonotonicTime end = begin + length;
-    auto at = std::ranges::find_if(booked_, [begin](const Booking& b) { return b.end > begin; });
+    auto at = algo::find_if(booked_, [begin](const Booking& b) { return b.end > begin; });
     if (at == booked_.end() || at->begin >= end || length == 0ns) return;
     const Booking around = *at;
     at = booked_.erase(at);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -222,7 +223,7 @@ void Streams::release() {
   for (const std::uint64_t link : links) drain(streams_[*slots_.find(link) - 1]);
 }
 
-void Streams::retime(const LinkSet& links, const std::map<std::uint64_t, Retimed>& retimed,
+void Streams::retime(const LinkSet& links, const TreeMap<std::uint64_t, Retimed>& retimed,
                      std::span<Scheduled> carried) {
   const MonotonicTime now = carrier_.time();
   const auto is_concerned = [&](const Stream& stream) {

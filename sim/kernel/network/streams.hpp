@@ -17,13 +17,13 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <span>
 #include <vector>
 
 #include "model/flat_map.hpp"
 #include "model/options.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/network/carrier.hpp"
 #include "sim/kernel/network/transit.hpp"
 
@@ -72,7 +72,7 @@ class Streams {
   void release();
   // An effect that slowed these links has ended. Moves the messages of streams that are being
   // carried, which are ordered by message id, to their new times.
-  void retime(const LinkSet& links, const std::map<std::uint64_t, Retimed>& retimed,
+  void retime(const LinkSet& links, const TreeMap<std::uint64_t, Retimed>& retimed,
               std::span<Scheduled> carried);
   // Its process is gone.
   void host_stopped(Address host);
@@ -98,9 +98,9 @@ class Streams {
     std::uint64_t bytes = 0;  // to be sent
   };
   struct Stall {
-    std::map<std::uint32_t, Held> held;  // by number
-    std::uint64_t unsent = 0;            // of them, those that have not arrived
-    MonotonicTime since{};               // without progress
+    TreeMap<std::uint32_t, Held> held;  // by number
+    std::uint64_t unsent = 0;           // of them, those that have not arrived
+    MonotonicTime since{};              // without progress
     Duration rto{};
     std::uint64_t ticket = 0;  // of the wake that counts; 0: none
     MonotonicTime wake_at = kForever;
@@ -124,8 +124,8 @@ class Streams {
   Carrier& carrier_;
   FlatMap<std::uint32_t> slots_;  // by link; 1 + index into streams_
   std::vector<Stream> streams_;
-  FlatMap<MonotonicTime> last_left_;       // by link; only of messages that had to wait
-  std::map<std::uint64_t, Stall> stalls_;  // by link: few at a time
+  FlatMap<MonotonicTime> last_left_;      // by link; only of messages that had to wait
+  TreeMap<std::uint64_t, Stall> stalls_;  // by link: few at a time
   std::uint64_t last_ticket_ = 0;
 };
 

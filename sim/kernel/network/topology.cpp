@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/flat_map.hpp"
 
@@ -103,7 +104,7 @@ struct Topology::Impl {
     }
     for (std::uint32_t s = 0; s < holders.size(); ++s) {
       if (holders[s] == kNowhere) continue;
-      const bool declared = std::any_of(edges.begin(), edges.end(), [&](const Edge& e) {
+      const bool declared = algo::any_of(edges, [&](const Edge& e) {
         return std::minmax(e.a, e.b) == std::minmax(s, holders[s]);
       });
       if (!declared) edges.push_back({.a = s, .b = holders[s]});
@@ -111,14 +112,14 @@ struct Topology::Impl {
   }
 
   [[nodiscard]] std::optional<std::uint32_t> find_site(std::string_view name) const {
-    const auto at = std::find_if(options.sites.begin(), options.sites.end(),
-                                 [&](const auto& site) { return site.name == name; });
+    const auto at =
+        algo::find_if(options.sites, [&](const auto& site) { return site.name == name; });
     if (name.empty() || at == options.sites.end()) return std::nullopt;
     return static_cast<std::uint32_t>(at - options.sites.begin());
   }
   [[nodiscard]] std::optional<std::uint32_t> find_link(std::string_view name) const {
-    const auto at = std::find_if(options.links.begin(), options.links.end(),
-                                 [&](const auto& link) { return link.name == name; });
+    const auto at =
+        algo::find_if(options.links, [&](const auto& link) { return link.name == name; });
     if (at == options.links.end()) return std::nullopt;
     return static_cast<std::uint32_t>(at - options.links.begin());
   }
@@ -228,7 +229,7 @@ struct Topology::Impl {
     while (from != to) {
       // Edges are tried in the order of their declaration; each step leaves fewer links to go.
       const auto& tried = touching[from];
-      const auto next = std::find_if(tried.begin(), tried.end(), [&](std::uint32_t e) {
+      const auto next = algo::find_if(tried, [&](std::uint32_t e) {
         const Edge& edge = edges[e];
         const bool there = edge.a == from;
         return ways.has(edge) &&
@@ -338,7 +339,7 @@ bool Topology::usually_crosses(Address from, Address to, Part part) {
     return !part.is_link && impl.is_below(a == kNowhere ? b : a, part.index);
   }
   const std::vector<std::uint32_t>& edges = impl.way(impl.whole, a, b).edges;
-  return std::any_of(edges.begin(), edges.end(), [&](std::uint32_t e) {
+  return algo::any_of(edges, [&](std::uint32_t e) {
     return part.is_link ? e == part.index : impl.leaves(impl.edges[e], part.index);
   });
 }
@@ -375,7 +376,7 @@ std::vector<Address> Topology::hosts_of(std::string_view site) const {
   impl_->site_of.for_each([&](std::uint64_t host, std::uint32_t its) {
     if (impl_->is_below(its, *top)) out.push_back(Address(static_cast<std::uint32_t>(host)));
   });
-  std::stable_sort(out.begin(), out.end());
+  algo::stable_sort(out);
   return out;
 }
 

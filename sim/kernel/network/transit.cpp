@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/math.hpp"
 #include "model/random.hpp"
@@ -98,7 +99,7 @@ void Transit::judge_all() {
 void Transit::clear_queues(Address host, const std::vector<Address>& peers) {
   ports_out_.erase(host.value);
   for (const Address peer : peers) links_.erase(link_id(host, peer));
-  std::erase_if(journeys_, [host](const Journey& each) { return each.sending.from == host; });
+  algo::erase_if(journeys_, [host](const Journey& each) { return each.sending.from == host; });
 }
 
 // ---- Latency of links ----------------------------------------------------------------------
@@ -202,7 +203,7 @@ bool Transit::is_lost(MonotonicTime now, const Sending& sending, const std::vect
     lost = lost || hit;
   }
   if (lost || path == nullptr) return lost;
-  lost = std::any_of(path->begin(), path->end(), [&](const Hop& hop) {
+  lost = algo::any_of(*path, [&](const Hop& hop) {
     return is_hit(key_of(Domain::loss, sending, mix(kHopSalt, hop_id(hop))), hop.loss, sending);
   });
   if (lost) counts_.note({Interference::Kind::lost, {}, sending.from, sending.to});

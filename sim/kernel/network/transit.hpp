@@ -13,7 +13,6 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +23,7 @@
 #include "model/env.hpp"
 #include "model/flat_map.hpp"
 #include "model/options.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/network/carrier.hpp"
 #include "sim/kernel/network/link_effects.hpp"
 #include "sim/kernel/network/pipe.hpp"
@@ -82,7 +82,7 @@ class Transit {
   // Names the message that `send` has just slowed. `opening`: the time of its handshake.
   void follow(const Parcel& parcel, Duration opening, MonotonicTime carried_to);
   // A fault that slowed these links has ended. Returns the messages on them, by message id.
-  [[nodiscard]] std::map<std::uint64_t, Retimed> retime(MonotonicTime now, const LinkSet& links);
+  [[nodiscard]] TreeMap<std::uint64_t, Retimed> retime(MonotonicTime now, const LinkSet& links);
 
   // The delay of a datagram's second copy, by the trouble that made it; it had left its port.
   [[nodiscard]] Duration copy_delay(MonotonicTime now, const Sending& sending,
@@ -260,7 +260,7 @@ class Transit {
   EffectCounts& counts_;
   LinkEffects effects_;
   Topology topology_;
-  std::map<EffectId, SiteCut> site_cuts_;
+  TreeMap<EffectId, SiteCut> site_cuts_;
   FlatMap<MonotonicTime> ports_out_;  // by host: when it is free
   FlatMap<Pipe> ports_in_;
   FlatMap<Pipe> links_;            // by link

@@ -1,8 +1,8 @@
-// sim/explore/workers.hpp in a page, as far as shrinking asks: each task is done by whoever waits
+// sim/rerun/workers.hpp in a page, as far as shrinking asks: each task is done by whoever waits
 // for it. One that crashes or hangs ends the whole question.
 #include <utility>
 
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/workers.hpp"
 
 namespace rejoin::sim {
 

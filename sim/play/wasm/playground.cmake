@@ -23,21 +23,21 @@ rejoin_unity(yaml_parser)
 function(wasm_library name folder)
   list(TRANSFORM ARGN REPLACE "^.+$" "${PROJECT_SOURCE_DIR}/${folder}/\\0.cpp")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${ARGN})
-  list(FILTER sources EXCLUDE REGEX "/(on_disk|yaml_error|schema|schema_values|explain/(explain|lab|contrast)|wasm/.*)\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "/(on_disk|yaml_error|schema|schema_values|rerun/(selection|workers)|wasm/.*)\\.cpp$")
   add_library(${name} STATIC ${sources})
   target_link_libraries(${name} PRIVATE rejoin_flags yaml_parser)
   target_compile_definitions(${name} PRIVATE FMT_HEADER_ONLY)
   rejoin_unity(${name})
 endfunction()
 wasm_library(rejoin_scenario sim/scenario *)
-wasm_library(rejoin_explore sim/explore explain/* fuzz/checkup/premise shrink/* signature trial)
-wasm_library(rejoin_reports reports cause/* diagram metric terminal/page run/caveats run/failures
-  run/run_page run/page_faults run/page_incident run/page_rows run/page_values run/transactions
-  requests scope shell_word)
+wasm_library(rejoin_explore sim explore/explain/chain explore/fuzz/checkup/premise explore/shrink/*
+  explore/trial rerun/*)
+wasm_library(rejoin_reports reports cause/* diagram html/page_* html/run_page metric requests
+  run/caveats run/failures run/outcomes run/transactions scope shell_word terminal/page)
 wasm_library(rejoin_play sim/play *)
 # Small rather than fast, so that the page stays under 4 MB. Only the kernel is left out.
-foreach(library IN ITEMS distributions explore faults history invariants model play protocols reports
-    run scenario systems)
+foreach(library IN ITEMS attach causes checkers explore invariants model play protocols reports run
+    scenario system)
   target_compile_options(rejoin_${library} PRIVATE -Oz)
 endforeach()
 set_source_files_properties(sim/scenario/parse/yaml.cpp PROPERTIES COMPILE_OPTIONS -fexceptions)
@@ -46,9 +46,7 @@ file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.cpp)
 add_executable(engine.wasm ${sources})
 rejoin_unity(engine.wasm)
 target_link_libraries(engine.wasm PRIVATE yaml_parser c-printscan-long-double)  # for strtold
-# The core first: of a template that both have, the linker takes the first.
-rejoin_link(engine.wasm ${REJOIN_CORE} rejoin_play rejoin_explore rejoin_reports rejoin_scenario
-  rejoin_embedded)
+rejoin_link(engine.wasm ${REJOIN_CORE} rejoin_play rejoin_explore rejoin_reports rejoin_scenario)
 # --stack-first: a stack that overflows is a trap, and damages no data.
 target_link_options(engine.wasm PRIVATE -mexec-model=reactor
   LINKER:--export=rejoin_question,--export=rejoin_answer,--export=rejoin_call,--strip-all,--compress-relocations

@@ -5,7 +5,9 @@
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/node_map.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 #include "sim/run/metrics/stale_copies.hpp"
 
@@ -14,7 +16,7 @@ namespace rejoin::sim {
 namespace {
 
 template <class K, class V>
-const V& entry_or(const std::map<K, V>& map, const K& key) {
+const V& entry_or(const TreeMap<K, V>& map, const K& key) {
   static const V empty{};
   const auto found = map.find(key);
   return found == map.end() ? empty : found->second;
@@ -28,7 +30,7 @@ void set_span(std::vector<Span>& spans, bool holds, MonotonicTime at) {
 }
 
 // Whether it is the start or the answer of an operation on one of the keys, or on any without them.
-bool is_operation_on(const Fact& fact, const std::optional<std::set<Key>>& keys) {
+bool is_operation_on(const Fact& fact, const std::optional<TreeSet<Key>>& keys) {
   const auto has = [&keys](const auto* each) {
     return each != nullptr && (!keys || keys->contains(each->operation.key));
   };
@@ -49,11 +51,10 @@ bool is_data_fact(const Fact& fact) {
 
 bool has_preloaded_records(const World& world, NodeId node, PartitionId partition) {
   const auto* const places = world.node(node).records.find(partition.value);
-  return places != nullptr && std::ranges::any_of(*places, [&](const ShadowNode::Place place) {
+  return places != nullptr && algo::any_of(*places, [&](const ShadowNode::Place place) {
            const ShadowRecord* const record = world.remembered(node, place.of->key);
            return record != nullptr && !record->erased &&
-                  std::ranges::any_of(record->origins(),
-                                      [](RequestId id) { return id.client.is_none(); });
+                  algo::any_of(record->origins(), [](RequestId id) { return id.client.is_none(); });
          });
 }
 
@@ -133,7 +134,7 @@ std::string CausalLog::mechanism_at(NodeId id, PartitionId partition, std::uint6
 }
 
 MonotonicTime CausalLog::repaired_at(NodeId id, MonotonicTime after) const {
-  const auto done = std::ranges::find_if(facts_, [&](const Noted& each) {
+  const auto done = algo::find_if(facts_, [&](const Noted& each) {
     return each.node == id && each.at > after && is_any<fact::RepairCompleted>(each.fact);
   });
   return done == facts_.end() ? kForever : done->at;
@@ -146,7 +147,7 @@ NodeId CausalLog::node_at(Address address) const {
   const auto& members = world_.members();
   const auto unmoved = place_of(members, &fact::MemberInfo::node, NodeId(address.value));
   if (unmoved != members.end() && unmoved->address == address) return unmoved->node;
-  const auto member = std::ranges::find(members, address, &fact::MemberInfo::address);
+  const auto member = algo::find(members, address, &fact::MemberInfo::address);
   if (member != members.end()) return member->node;
   const NodeId at_first(address.value);
   return world_.nodes().contains(at_first) ? at_first : NodeId();
@@ -241,7 +242,7 @@ void CausalLog::keep(Noted noted) {
   facts_.push_back(std::move(noted));
   if (facts_.size() < facts_max_) return;
   const std::uint64_t recent = facts_[facts_.size() - kFactsMax / 2].event;
-  std::erase_if(facts_, [recent](const Noted& each) {
+  algo::erase_if(facts_, [recent](const Noted& each) {
     return each.event < recent && is_data_fact(each.fact);
   });
   facts_max_ = facts_.size() + kFactsMax / 2;

@@ -11,10 +11,8 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -22,6 +20,7 @@
 
 #include "model/facts.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/causes/values/hop_recorder.hpp"
@@ -35,8 +34,8 @@ class CausalLog : public TraceSink {
   static constexpr std::size_t kFactsMax = 500'000;
 
   struct Scope {
-    std::optional<std::set<Key>> keys{};         // none: all keys that clients write or read
-    std::set<Key> preloaded{};                   // These are followed even if no client does.
+    std::optional<TreeSet<Key>> keys{};          // none: all keys that clients write or read
+    TreeSet<Key> preloaded{};                    // These are followed even if no client does.
     std::optional<MonotonicTime> facts_until{};  // none: facts() stays empty
     bool has_data_facts = true;  // those about single operations, records, entries and syncs
   };
@@ -58,7 +57,7 @@ class CausalLog : public TraceSink {
     std::vector<RequestId> writes;  // empty: the node knows nothing of the key
     bool erased = false;            // `writes` is a delete of which no tombstone is left
   };
-  using Copies = std::map<NodeId, std::vector<Copy>>;
+  using Copies = TreeMap<NodeId, std::vector<Copy>>;
   // A client's request arrives at a coordinator.
   struct Try {
     NodeId coordinator;
@@ -70,7 +69,7 @@ class CausalLog : public TraceSink {
     std::vector<NodeId> owners;  // according to its coordinator
     Version version{};           // the highest that it was sent with; retries may differ
     MonotonicTime stamped{};     // when it was first sent with that version
-    std::set<std::pair<NodeId, std::uint32_t>> declined;  // by these replicas, in these tries
+    TreeSet<std::pair<NodeId, std::uint32_t>> declined;  // by these replicas, in these tries
     std::vector<Noted> facts;  // replicas that rejected it, twins that stored it, and its hints
     LogIndex entry{};          // in the Raft log of its partition
     std::vector<Try> tries{};
@@ -80,15 +79,15 @@ class CausalLog : public TraceSink {
     std::vector<Span> down;      // includes the time before its first start
     std::vector<Span> outside;   // not a member; includes the time before it joined
     std::vector<Span> starting;  // from a start until the process first serves, stores or repairs
-    std::map<PartitionId, std::vector<Noted>> repairs;
+    TreeMap<PartitionId, std::vector<Noted>> repairs;
     struct RaftLog {
       LogIndex end;
-      std::map<LogIndex, std::pair<Term, Instant>> appended;
+      TreeMap<LogIndex, std::pair<Term, Instant>> appended;
       std::vector<Span> outrun;  // the leader has compacted entries that it lacks
     };
-    std::map<GroupId, RaftLog> logs{};
-    std::map<PartitionId, std::vector<Noted>> full_copies{};  // that were begun for it
-    std::vector<Instant> wipes{};                             // of all its data
+    TreeMap<GroupId, RaftLog> logs{};
+    TreeMap<PartitionId, std::vector<Noted>> full_copies{};  // that were begun for it
+    std::vector<Instant> wipes{};                            // of all its data
     std::vector<Instant> restores{};
     std::uint32_t recent_repairs = 0;  // a bit for each of its last writes, set if a repair's
     std::vector<MonotonicTime> halts_in_repair{};  // most of its last writes were a repair's
@@ -110,13 +109,13 @@ class CausalLog : public TraceSink {
   // The other replicas that had answered when a coordinator decided its latest attempt.
   struct Quorum {
     std::uint32_t attempt = 0;
-    std::set<NodeId> heard;
+    TreeSet<NodeId> heard;
     bool decided = false;
   };
   struct Read {
     PartitionId partition;
-    std::map<NodeId, Look> looks;
-    std::map<NodeId, Quorum> quorums;  // by coordinator
+    TreeMap<NodeId, Look> looks;
+    TreeMap<NodeId, Quorum> quorums;  // by coordinator
     Instant returned;
     RequestId missed{};  // the write that it should have returned, if it is stale
   };
@@ -192,11 +191,11 @@ class CausalLog : public TraceSink {
   std::deque<Noted> facts_;
   std::size_t facts_max_ = kFactsMax;
   Firsts firsts_;
-  std::map<Key, Copies> copies_;
-  std::map<RequestId, Write> writes_;
-  std::map<RequestId, Read> reads_;
-  std::map<NodeId, Node> nodes_;
-  std::map<PartitionId, std::vector<Promotion>> promotions_;
+  TreeMap<Key, Copies> copies_;
+  TreeMap<RequestId, Write> writes_;
+  TreeMap<RequestId, Read> reads_;
+  TreeMap<NodeId, Node> nodes_;
+  TreeMap<PartitionId, std::vector<Promotion>> promotions_;
   Maps maps_;
   HopRecorder hops_;
   std::uint64_t view_ = 0;     // World::view when membership was last noted

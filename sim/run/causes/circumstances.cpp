@@ -1,6 +1,7 @@
 // Lists the faults around a failure. This needs only the timeline, so it serves every system.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/operator.hpp"
 #include "sim/run/causes/analyses.hpp"
@@ -41,19 +42,19 @@ bool is_suspect(const Case& run, const Outage& outage) {
 // Returns the outages that may matter, with the most telling first.
 std::vector<Outage> earlier_outages(const Case& run, NodeId node, MonotonicTime symptom) {
   std::vector<Outage> out = run.record.outages;
-  std::erase_if(out,
-                [&](const Outage& each) { return each.from > symptom || !is_suspect(run, each); });
+  algo::erase_if(out,
+                 [&](const Outage& each) { return each.from > symptom || !is_suspect(run, each); });
   const bool is_opaque = !capabilities_of(run.schedule).reports_internals;
-  std::ranges::stable_sort(out, {}, [&](const Outage& each) {
+  algo::stable_sort(out, {}, [&](const Outage& each) {
     return std::pair(each.node != node, is_opaque && each.lost_files.empty());
   });
   return out;
 }
 
 bool is_named(const Links& known, const std::string& step, std::optional<NodeId> node = {}) {
-  return std::ranges::any_of(known, [&](const CauseLink& each) {
-    return std::ranges::count(each.steps, step) != 0 &&
-           (!node || std::ranges::count(each.hosts, host_of(*node)) != 0);
+  return algo::any_of(known, [&](const CauseLink& each) {
+    return algo::count(each.steps, step) != 0 &&
+           (!node || algo::count(each.hosts, host_of(*node)) != 0);
   });
 }
 
@@ -82,7 +83,7 @@ CauseLink outage_link(const Case& run, const Outage& outage, MonotonicTime now) 
   const auto was_stopped = [&outage](const Diagnosis& each) {
     return each.code == "leave-without-exit" && each.field("node") == to_name(outage.node);
   };
-  if (outage.halt == kHasLeft && std::ranges::any_of(run.record.diagnoses, was_stopped))
+  if (outage.halt == kHasLeft && algo::any_of(run.record.diagnoses, was_stopped))
     out.quote = "it did not finish leaving in time, and was stopped";
   run.blame(out, outage.step);
   return out;
@@ -105,8 +106,8 @@ Links circumstances(const Case& run, const Circumstances& about) {
   // Once the evidence has reached a fault, nothing suggests that other nodes played a part.
   const auto is_involved = [&](NodeId node) {
     return !reaches_fault(about.known) || node == about.node || node == server ||
-           std::ranges::any_of(about.known, [node](const CauseLink& each) {
-             return std::ranges::count(each.hosts, host_of(node)) != 0;
+           algo::any_of(about.known, [node](const CauseLink& each) {
+             return algo::count(each.hosts, host_of(node)) != 0;
            });
   };
   std::multimap<Duration, Links> of_server;  // by their distance from the subject
@@ -127,9 +128,9 @@ Links circumstances(const Case& run, const Circumstances& about) {
   }
   for (const FaultRecord& each : run.record.faults) {
     if (each.at > time.until || each.until <= time.from || each.did == 0 ||
-        (!each.nodes.empty() && std::ranges::none_of(each.nodes, is_involved)) ||
+        (!each.nodes.empty() && algo::none_of(each.nodes, is_involved)) ||
         !run.may_blame(each.label) || is_named(about.known, each.label) ||
-        std::ranges::count(run.record.outages, each.label, &Outage::step) != 0)
+        algo::count(run.record.outages, each.label, &Outage::step) != 0)
       continue;
     CauseLink fault{.kind = Kind::fault,
                     .hosts = hosts_of(each.nodes),

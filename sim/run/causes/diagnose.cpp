@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/codes.hpp"
@@ -28,8 +29,7 @@ class Diagnoser {
     // A count of failed operations names none of them.
     if (reason.empty() && about_.missed.code == unmet::kMetric.code && is_about_time() &&
         run_.record.faults.empty() && !named_.empty() && is_unserved(*named_.front())) {
-      const auto warning =
-          std::ranges::find(run_.record.diagnoses, kCodeReplyRejected, &Diagnosis::code);
+      const auto warning = algo::find(run_.record.diagnoses, kCodeReplyRejected, &Diagnosis::code);
       if (warning != run_.record.diagnoses.end()) reason = warning->field(kFieldRejected);
     }
     return reason.empty() ? Links{} : tree({.kind = Kind::reply_rejected, .quote = reason});
@@ -38,7 +38,7 @@ class Diagnoser {
   // The nodes never talked to each other, so nothing else about their copies matters.
   [[nodiscard]] Links separation() const {
     const auto& all = run_.record.diagnoses;
-    const auto found = std::ranges::find(all, "not-a-cluster", &Diagnosis::code);
+    const auto found = algo::find(all, "not-a-cluster", &Diagnosis::code);
     if (found == all.end() || violation_ == nullptr || violation_->invariant == "programs-behave")
       return {};
     return tree({.kind = Kind::not_a_cluster, .quote = found->says});
@@ -132,7 +132,7 @@ class Diagnoser {
 
   // An overload can outlast its fault. Most operations then fail for another reason than the first.
   [[nodiscard]] Links lasting_harm(const Operation& first, const Operation& typical) const {
-    const bool is_calm = std::ranges::all_of(
+    const bool is_calm = algo::all_of(
         run_.record.faults, [&](const FaultRecord& each) { return each.until < typical.invoked; });
     if (!is_calm || typical.invoked <= first.invoked) return {};
     const Links later = of_operation(run_, typical, symptom_);
@@ -167,7 +167,7 @@ class Diagnoser {
   // Adds the faults of that time to what is known of an external system's write.
   [[nodiscard]] Links of_timeline(Links known) const {
     if (reaches_fault(known)) return known;
-    const auto first = std::ranges::find_if(named_, [&](const Operation* each) {
+    const auto first = algo::find_if(named_, [&](const Operation* each) {
       if (!known.empty()) return cited(*each) == known.front().request;
       return each->invoked <= symptom_ && (is_about_time() || changes_key(each->kind));
     });
@@ -210,14 +210,13 @@ bool is_of_rule(const Explanation::Failure& failure) {
 }
 
 bool Case::may_blame(const std::string& step) const {
-  return !step.empty() &&
-         (minimal_sets.empty() || std::ranges::any_of(minimal_sets, [&](const auto& set) {
-            return std::ranges::count(set, step) != 0;
-          }));
+  return !step.empty() && (minimal_sets.empty() || algo::any_of(minimal_sets, [&](const auto& set) {
+                             return algo::count(set, step) != 0;
+                           }));
 }
 
 void Case::blame(CauseLink& link, const std::string& step) const {
-  if (step.empty() || std::ranges::count(link.steps, step) != 0) return;
+  if (step.empty() || algo::count(link.steps, step) != 0) return;
   if (may_blame(step)) link.steps.push_back(step);
   if (!minimal_sets.empty())
     link.state = link.steps.empty() ? LinkState::not_needed : LinkState::confirmed;

@@ -1,6 +1,6 @@
 // Explains why a leader was replaced, why it was not, and why its successor could lack writes.
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/causes/analyses.hpp"
 #include "sim/run/causes/replica.hpp"
@@ -25,7 +25,7 @@ std::optional<MonotonicTime> out_of_sync_since(const Case& run, NodeId node, Par
     if (set.partition != partition || set.version <= version) return;
     version = set.version;
     if (std::exchange(primary, set.primary) != node && primary == node) at_election = since;
-    if (std::ranges::count(set.in_sync, node) + std::ranges::count(set.eligible, node) != 0) {
+    if (algo::count(set.in_sync, node) + algo::count(set.eligible, node) != 0) {
       since.reset();
     } else if (!since) {
       since = noted.at;
@@ -38,7 +38,7 @@ std::optional<MonotonicTime> out_of_sync_since(const Case& run, NodeId node, Par
 Links promotion_order(const Case& run, NodeId node, MonotonicTime at) {
   constexpr Duration kOrderTime = 10s;
   for (const FaultRecord& each : run.record.faults) {
-    if (!Faults::find(each.fault)->traits.promotes || std::ranges::count(each.nodes, node) == 0 ||
+    if (!Faults::find(each.fault)->traits.promotes || algo::count(each.nodes, node) == 0 ||
         each.at > at || each.at + kOrderTime < at)
       continue;
     CauseLink order{.kind = Kind::promoted, .hosts = {host_of(node)}, .at = each.at};

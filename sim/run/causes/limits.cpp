@@ -2,10 +2,11 @@
 #include <algorithm>
 #include <functional>
 #include <iterator>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/math.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/analyses.hpp"
 
 namespace rejoin::sim::why {
@@ -95,7 +96,7 @@ std::vector<RepairSpell> repairs_of(const CausalLog::Node& node, MonotonicTime n
     if (stop != node.down.end() && stop->from <= each.time.until.value_or(now))
       each.time.until = stop->from;
   }
-  std::ranges::stable_sort(out, {}, [](const RepairSpell& each) { return each.time.from; });
+  algo::stable_sort(out, {}, [](const RepairSpell& each) { return each.time.from; });
   return out;
 }
 
@@ -144,7 +145,7 @@ Links exhausted_rate(const Case& run, NodeId node, Period time, NodeId holder) {
   time.from = std::max(time.from, time.until - kMeasuredTime);
   const auto is_repair = [](const Message& each) { return each.purpose == Purpose::repair; };
   std::vector<const Message*> sent;
-  std::set<Address> sources;
+  TreeSet<Address> sources;
   for (const Message& each : run.provenance->sent_in(time)) {
     sent.push_back(&each);
     if (is_repair(each) && each.to == host) sources.insert(each.from);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "sim/run/causes/causal_log.hpp"
 
@@ -25,17 +26,17 @@ void append_below(Links& links, const Links& more) {
 }
 
 bool has_kind(const Links& links, LinkKind kind) {
-  return std::ranges::count(links, kind, &CauseLink::kind) != 0;
+  return algo::count(links, kind, &CauseLink::kind) != 0;
 }
 
 bool reaches_fault(const Links& links) {
-  return std::ranges::any_of(links, [](const CauseLink& each) { return !each.steps.empty(); });
+  return algo::any_of(links, [](const CauseLink& each) { return !each.steps.empty(); });
 }
 
 std::vector<Address> hosts_of(const std::vector<NodeId>& nodes) {
   std::vector<Address> out(nodes.size());
   std::ranges::transform(nodes, out.begin(), host_of);
-  std::ranges::stable_sort(out);
+  algo::stable_sort(out);
   return out;
 }
 
@@ -90,7 +91,7 @@ CitedSetting limit_setting(std::string path, const ParamValue& value) {
 CitedSetting mechanism_limit(const NodeOptions& options, const std::string& mechanism,
                              const std::string& name) {
   const auto& all = options.sync.mechanisms;
-  const auto found = std::ranges::find(all, mechanism, &SyncOptions::Mechanism::name);
+  const auto found = algo::find(all, mechanism, &SyncOptions::Mechanism::name);
   const std::string path = "sync." + mechanism + "." + name;
   if (found == all.end() || !found->params.has(name)) return {path};
   return limit_setting(path, found->params.all().at(name));

@@ -1,8 +1,8 @@
 // The causes of failures that concern members, failure detectors and leaders.
 #include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/cited.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -92,7 +92,7 @@ class MemberTrouble {
 
   // Follows the first change of a leader that is not earlier than `since`.
   [[nodiscard]] Links of_takeover(bool is_of_cluster, MonotonicTime since) const {
-    std::map<std::optional<PartitionId>, NodeId> leaders;
+    TreeMap<std::optional<PartitionId>, NodeId> leaders;
     for (const Noted& each : run_.log->facts()) {
       const auto* const primary = std::get_if<fact::BecamePrimary>(&each.fact);
       const auto* const leader = std::get_if<fact::BecameLeader>(&each.fact);

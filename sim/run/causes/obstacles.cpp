@@ -1,8 +1,9 @@
 // The last link of a chain: for each node that did not answer, the fault or setting that cost the
 // most time. Faults that reruns have confirmed come first.
 #include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/analyses.hpp"
 
 namespace rejoin::sim::why {
@@ -67,7 +68,7 @@ class ObstacleSearch {
 
   // A node that has not learned of its removal still answers the other nodes.
   [[nodiscard]] bool has_answered() const {
-    return !is_client(host_) && std::ranges::any_of(messages_, [this](const auto& each) {
+    return !is_client(host_) && algo::any_of(messages_, [this](const auto& each) {
       return is_between(each) && each.from == peer_ && each.purpose != Purpose::membership &&
              !each.is_dropped;
     });
@@ -76,9 +77,9 @@ class ObstacleSearch {
   // A new disk stands in the way until its node is a member again, and has its data.
   [[nodiscard]] bool lacks_state(const Outage& outage) const {
     if (!outage.has_new_disk || is_client(host_)) return false;
-    const bool has_rejoined = std::ranges::any_of(
-        run_.log->node(node_).outside,
-        [&](const Span& each) { return each.until >= outage.until && each.until <= time_.from; });
+    const bool has_rejoined = algo::any_of(run_.log->node(node_).outside, [&](const Span& each) {
+      return each.until >= outage.until && each.until <= time_.from;
+    });
     const bool needs_data = traffic_ == Traffic::data && !run_.record.replicate.empty();
     return (!has_rejoined || needs_data) &&
            run_.log->repaired_at(node_, outage.until) > time_.until;
@@ -109,15 +110,15 @@ class ObstacleSearch {
   void offer_acts() {
     const auto& all = *run_.provenance;
     const std::ptrdiff_t sent =
-        std::ranges::count_if(messages_, [this](const auto& each) { return is_between(each); });
-    std::map<std::string, std::ptrdiff_t> lost;
+        algo::count_if(messages_, [this](const auto& each) { return is_between(each); });
+    TreeMap<std::string, std::ptrdiff_t> lost;
     for (Provenance::Act act : all.acts_in(time_)) {
       const bool is_own = slows_host(act);
       if (act.at + act.delay < time_.from || !(is_own || is_between(act))) continue;
       const auto known = all.steps.find(act.effect);
       const std::string step = known == all.steps.end() ? "" : known->second;
       // Queues and operations go on at the normal rate once these faults have ended.
-      const auto fault = std::ranges::find(run_.record.faults, step, &FaultRecord::label);
+      const auto fault = algo::find(run_.record.faults, step, &FaultRecord::label);
       if (fault != run_.record.faults.end() &&
           (is_own || act.kind == Interference::Kind::slow_link))
         act.delay = std::min(act.delay, std::max(fault->until - act.at, Duration(1ns)));
@@ -213,7 +214,7 @@ std::optional<Duration> recent_delay(const Provenance& all, std::pair<Address, A
       delays.push_back(each->ended - each->sent);
   }
   if (delays.empty()) return std::nullopt;
-  std::ranges::stable_sort(delays);
+  algo::stable_sort(delays);
   return delays[(delays.size() - 1) / 2];
 }
 
@@ -231,9 +232,9 @@ Duration round_up(Duration least) {
 Links obstacles(const Case& run, Address host, const std::vector<NodeId>& peers, Period time,
                 Traffic traffic) {
   std::vector<Obstacle> found;
-  for (const NodeId peer : std::set(peers.begin(), peers.end()))
+  for (const NodeId peer : TreeSet(peers.begin(), peers.end()))
     found.push_back(ObstacleSearch(run, host, peer, time, traffic).worst());
-  std::ranges::stable_sort(found, std::greater(), [](const Obstacle& each) {
+  algo::stable_sort(found, std::greater(), [](const Obstacle& each) {
     return std::pair(reaches_fault(each.links), each.cost);
   });
   // Of the obstacles without a fault, only the costliest counts.
@@ -248,7 +249,7 @@ Links obstacles(const Case& run, Address host, const std::vector<NodeId>& peers,
       return known.is(InterferenceKind::slow_host) && each.links.front().kind == known.kind &&
              each.links.front().hosts == known.hosts;
     };
-    if (std::ranges::any_of(out, is_same_host)) continue;
+    if (algo::any_of(out, is_same_host)) continue;
     if (!reaches_fault(each.links)) {
       if (!costliest) costliest = each.cost;
       if (each.cost != costliest || (reaches_fault(out) && 4 * each.cost < time.until - time.from))
@@ -292,7 +293,7 @@ Links short_timeout(const Case& run, Address host, const std::vector<NodeId>& pe
 Links or_timeout(const Links& obstacles, const Links& timeout) {
   if (timeout.empty()) return obstacles;
   Links out = obstacles;
-  std::erase_if(out, [](const CauseLink& each) { return each.is(Kind::slow_message); });
+  algo::erase_if(out, [](const CauseLink& each) { return each.is(Kind::slow_message); });
   if (has_kind(out, Kind::behind_repair) || has_kind(out, InterferenceKind::queued))
     return obstacles;
   // A node that is paused or slow answers late too, but that is not the network's doing.

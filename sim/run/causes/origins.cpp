@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/causes/analyses.hpp"
 
@@ -130,7 +131,7 @@ class OriginSearch {
     for (const NodeId node : {node_, peer_}) {
       const FaultRecord* last = nullptr;
       for (const FaultRecord& each : run_.record.faults) {
-        if (each.at <= at_ && std::ranges::count(each.nodes, node) != 0 &&
+        if (each.at <= at_ && algo::count(each.nodes, node) != 0 &&
             is_able(*Faults::find(each.fault)) && (last == nullptr || run_.may_blame(each.label)))
           last = &each;
       }
@@ -156,7 +157,7 @@ class OriginSearch {
                   .at = at_,
                   .settings = {limit_setting("disk.capacity", Size{capacity})}};
     const std::vector<RepairSpell> spells = repair_spells(*run_.log, node_, at_);
-    if (!spells.empty() && std::ranges::count(run_.log->node(node_).halts_in_repair, at_) != 0) {
+    if (!spells.empty() && algo::count(run_.log->node(node_).halts_in_repair, at_) != 0) {
       out.kind = Kind::disk_filled_by_repair;
       out.partition = spells.back().partition;
     }
@@ -337,7 +338,7 @@ class OriginSearch {
     const Period time{at_,
                       std::min(link_.until.value_or(at_), at_ + run_.schedule.client.try_timeout)};
     const auto messages = run_.provenance->sent_in(time);
-    const bool was_answered = std::ranges::any_of(messages, [&](const auto& each) {
+    const bool was_answered = algo::any_of(messages, [&](const auto& each) {
       return each.request == id && each.is_success && each.from == host_of(peer_) &&
              each.sent < time.until;
     });
@@ -348,8 +349,8 @@ class OriginSearch {
   }
 
   [[nodiscard]] bool is_known(const std::string& step) const {
-    return std::ranges::any_of(
-        all_, [&step](const CauseLink& each) { return std::ranges::count(each.steps, step) != 0; });
+    return algo::any_of(
+        all_, [&step](const CauseLink& each) { return algo::count(each.steps, step) != 0; });
   }
 
   [[nodiscard]] Links failover() const {
@@ -385,7 +386,7 @@ Links traced(const Case& run, Links links, int levels) {
     for (CauseLink& each : origins) each.depth += link->depth + 1;
     // The obstacle of a message comes before the repairs that might have made up for it.
     const bool is_clause =
-        std::ranges::count(origins, link->depth + 1, &CauseLink::depth) == std::ssize(origins);
+        algo::count(origins, link->depth + 1, &CauseLink::depth) == std::ssize(origins);
     const auto place = link->is(Kind::not_replicated) && is_clause
                            ? link + 1
                            : std::find_if(link + 1, links.end(), [&link](const CauseLink& each) {
@@ -406,12 +407,12 @@ Links traced(const Case& run, Links links, int levels) {
 Links with_origins(const Case& run, const Links& links) {
   Links out = traced(run, links, kOriginLevelsMax);
   // If the check also fails with the last holders of a write running, their outages played no part.
-  const auto first = std::ranges::find(out, LinkKind(Kind::only_holders), &CauseLink::kind);
+  const auto first = algo::find(out, LinkKind(Kind::only_holders), &CauseLink::kind);
   if (first == out.end() || first + 1 == out.end()) return out;
   const auto end = std::find_if(first + 1, out.end(),
                                 [&](const CauseLink& each) { return each.depth <= first->depth; });
   // Nor did they for a read that got its answers from other nodes, unless the holders had halted.
-  const bool is_of_read = std::ranges::any_of(
+  const bool is_of_read = algo::any_of(
       out, [](const CauseLink& each) { return std::holds_alternative<how::Read>(each.kind); });
   if (std::all_of(first + 1, end, [is_of_read](const CauseLink& each) {
         return each.state == LinkState::not_needed || (is_of_read && !each.is(how::Down::halted));

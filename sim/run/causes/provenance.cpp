@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/sized_value.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/system/system.hpp"
@@ -12,7 +13,7 @@ namespace rejoin::sim {
 
 Provenance::Provenance(std::vector<Period> periods)
     : periods_(std::move(periods)), wanted_until_(periods_.empty() ? kForever : MonotonicTime{}) {
-  std::ranges::stable_sort(periods_, std::greater(), &Period::from);
+  algo::stable_sort(periods_, std::greater(), &Period::from);
 }
 
 std::span<const Provenance::Message> Provenance::sent_in(Period time) const {
@@ -75,7 +76,7 @@ void Provenance::on_send(MonotonicTime at, std::uint64_t /*event*/, Address from
 
 Provenance::Message* Provenance::end(MonotonicTime at, std::vector<InFlight>& open,
                                      std::uint64_t InFlight::*by, std::uint64_t value) {
-  const auto found = std::ranges::find(open, value, by);
+  const auto found = algo::find(open, value, by);
   if (found == open.end()) return nullptr;
   Message& message = messages[found->message];
   message.ended = at;

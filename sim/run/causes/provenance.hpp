@@ -6,6 +6,7 @@
 #include <span>
 #include <tuple>
 
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -47,7 +48,7 @@ class Provenance final : public RunObserver {
   std::vector<Wait> waits;
   std::vector<Act> acts;
   std::vector<Message> messages;
-  std::map<EffectId, std::string> steps;
+  TreeMap<EffectId, std::string> steps;
 
   [[nodiscard]] bool wants_trace() const override { return true; }
   [[nodiscard]] FactSet audits() const override { return fact_set<fact::Waiting>(); }
@@ -78,8 +79,8 @@ class Provenance final : public RunObserver {
   std::vector<Period> periods_;  // that have yet to begin, with the next one last
   MonotonicTime wanted_until_;
   Duration longest_act_{};
-  std::map<Address, Address> moved_;
-  std::map<std::tuple<Address, Address, MessageKind>, std::vector<InFlight>> in_flight_;
+  TreeMap<Address, Address> moved_;
+  TreeMap<std::tuple<Address, Address, MessageKind>, std::vector<InFlight>> in_flight_;
 };
 
 }  // namespace rejoin::sim

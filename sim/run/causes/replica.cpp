@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/run/causes/values/hops.hpp"
 
 namespace rejoin::sim::why {
@@ -11,8 +12,8 @@ namespace {
 // Whether the repair that began with `start` could not see the key, because the node lacked it.
 bool skips_unknown_key(const CausalLog& log, const Noted& start, const Operation& write) {
   const auto& all = log.options().sync.mechanisms;
-  const auto own = std::ranges::find(all, std::get<fact::RepairStarted>(start.fact).mechanism,
-                                     &SyncOptions::Mechanism::name);
+  const auto own = algo::find(all, std::get<fact::RepairStarted>(start.fact).mechanism,
+                              &SyncOptions::Mechanism::name);
   const KeyHistory* const history = log.world().history_of(write.key);
   const bool was_preloaded = history != nullptr && history->writes.front().id.client.is_none() &&
                              log.node(start.node).wipes.empty();
@@ -88,7 +89,7 @@ CauseLink Replica::during(LinkKind kind, const Span& time) const {
 
 // An external system does not say which delete removed a key.
 bool Replica::covers(const Copy& copy) const {
-  return std::ranges::any_of(copy.writes, [&](RequestId id) {
+  return algo::any_of(copy.writes, [&](RequestId id) {
     // In a counter or a set, another client's update replaces nothing.
     if (write_.kind > OperationKind::remove && id.client != write_.id.client) return false;
     if (counts_siblings_) return id == write_.id || log_.world().seen_by(write_.id, id);
@@ -145,7 +146,7 @@ CauseLink Replica::arrival() const {
     auto kind = written->erased ? how::Had::applied : how::Had::stored;
     if (written->cause == fact::WriteCause::repair) kind = how::Had::repaired;
     if (is_opaque_) kind = how::Had::seen;
-    const bool is_it = written->origin.is_none() || std::ranges::count(copy.writes, write_.id) != 0;
+    const bool is_it = written->origin.is_none() || algo::count(copy.writes, write_.id) != 0;
     return is_it ? link(kind, copy.cause.at) : link(kind, copy.cause.at, written->origin);
   }
   return link(how::Had::seen);
@@ -245,10 +246,9 @@ Links Replica::destroyed(const Noted& end) const {
   const CausalLog::Node& node = log_.node(node_);
   const auto down = span(node.down, end.at, end.at);
   const MonotonicTime back = down ? down->until.value_or(now_.at) : end.at;
-  if (std::ranges::count(node.restores, back, &Instant::at) != 0)
+  if (algo::count(node.restores, back, &Instant::at) != 0)
     return tree(link(how::Disk::restored, back));
-  if (is_any<fact::DiskWiped>(end.fact) ||
-      std::ranges::count(node.wipes, back, &Instant::at) != 0) {
+  if (is_any<fact::DiskWiped>(end.fact) || algo::count(node.wipes, back, &Instant::at) != 0) {
     CauseLink wipe = link(how::Disk::wiped, back);
     if (!is_opaque_ && !has_leader_) wipe.settings = {sync_setting(log_.options())};
     return tree(wipe);
@@ -299,7 +299,7 @@ Replica::Loss Replica::never_sent(MonotonicTime done) const {
     return {tree(out, tree(link(Kind::not_repaired)))};
   }
   const CausalLog::Write& write = log_.write(write_.id);
-  if (!write.owners.empty() && std::ranges::count(write.owners, node_) == 0) {
+  if (!write.owners.empty() && algo::count(write.owners, node_) == 0) {
     const std::vector<ValueHop> hops = log_.hops(write_.id);
     if (hops.empty() || !owned_at(log_, node_, partition_, hops.back().sent->at))
       return {tree(link(how::Unsent::not_owner, done)), done};
@@ -375,8 +375,7 @@ Links Replica::other_repairs() const {
   const auto is_in_spell = [&](const Noted& each) {
     return each.at >= spells.back().time.from && each.event <= now_.event;
   };
-  if (repairs.contains(partition_) && std::ranges::any_of(repairs.at(partition_), is_in_spell))
-    return {};
+  if (repairs.contains(partition_) && algo::any_of(repairs.at(partition_), is_in_spell)) return {};
   CauseLink out = during(Kind::repair_not_begun, {spells.back().time.from, now_.at});
   if (log_.options().sync.gate == GateMode::open)
     out.settings = {{"read-fence", "open", {"fence"}}};
@@ -440,7 +439,7 @@ Links Replica::omission(const Noted& start, const fact::RepairCompleted& end) co
     }
     CauseLink reason = source.link(how::Omission::incomplete);
     reason.name = repair.mechanism;
-    if (std::ranges::count(end.pulled_from, id) != 0) return tree(reason);
+    if (algo::count(end.pulled_from, id) != 0) return tree(reason);
     reason.kind = skips_unknown_key(log_, start, write_) ? how::Omission::only_local_keys
                                                          : how::Omission::source_not_used;
     reason.peers = {host_of(node_)};

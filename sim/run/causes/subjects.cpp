@@ -1,8 +1,9 @@
 #include "sim/run/causes/subjects.hpp"
 
 #include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/cited.hpp"
 #include "sim/invariants/codes.hpp"
@@ -34,16 +35,16 @@ std::vector<const Operation*> slow_operations(const Case& run, const std::string
                                          : changes_key(each.kind);
     return metric == "latency of " + each.label || metric.starts_with("repair_");
   });
-  std::ranges::stable_sort(out, std::greater(), latency);
+  algo::stable_sort(out, std::greater(), latency);
   const auto bound = run.schedule.expect.metrics.find(metric);
   const auto limit = bound == run.schedule.expect.metrics.end()
                          ? std::nullopt
                          : std::max(bound->second.at_most, bound->second.equals);
   if (!limit && !out.empty()) out.erase(out.begin() + 1, out.end());
-  std::erase_if(out, [&](const Operation* each) { return latency(each).count() <= limit; });
+  algo::erase_if(out, [&](const Operation* each) { return latency(each).count() <= limit; });
   // The slowest is often an outlier, whereas the one at the percentile has decided the result.
   if (const auto value = run.record.metrics.find(metric); value != run.record.metrics.end()) {
-    std::ranges::stable_sort(out, {}, [&](const Operation* each) {
+    algo::stable_sort(out, {}, [&](const Operation* each) {
       return std::chrono::abs(latency(each) - Duration(value->second.value_or(0)));
     });
   }
@@ -147,7 +148,7 @@ std::string Subjects::field(const std::string& key) const {
 
 const Operation* Subjects::operation(const std::string& key) const {
   if (violation == nullptr || !violation->fields.contains(key)) return nullptr;
-  const auto found = std::ranges::find_if(operations, [&](const Operation* each) {
+  const auto found = algo::find_if(operations, [&](const Operation* each) {
     return to_name(each->id) == violation->fields.at(key);
   });
   return found == operations.end() ? nullptr : *found;
@@ -194,7 +195,7 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
   std::vector<const Operation*>& all = out.operations;
   if (violation != nullptr) {
     const std::vector<RequestId> listed = cited_requests(*violation);
-    const std::set<RequestId> ids(listed.begin(), listed.end());
+    const TreeSet<RequestId> ids(listed.begin(), listed.end());
     all = operations_where(run.record,
                            [&ids](const Operation& each) { return ids.contains(each.id); });
     std::ranges::reverse(all);
@@ -204,7 +205,7 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
     }
   } else {
     const std::vector<Diagnosis> misses = run.record.unmet();
-    const auto missed = std::ranges::find(misses, failure.name, unmet::failure_name);
+    const auto missed = algo::find(misses, failure.name, unmet::failure_name);
     if (missed != misses.end()) out.missed = *missed;
     out.name = out.missed.field(out.missed.code == "measurement" ? "excess" : kFieldCause);
     if (out.missed.code == unmet::kNeverFired.code) out.name.clear();
@@ -212,7 +213,7 @@ Subjects subjects_of(const Case& run, const Explanation::Failure& failure,
   const std::string& name = out.name;
   bool is_about_time = false;
   if (out.missed.code == unmet::kStepResult.code) {
-    const auto step = std::ranges::find(run.schedule.timeline, name, &Step::label);
+    const auto step = algo::find(run.schedule.timeline, name, &Step::label);
     const auto expected = std::get<action::Operate>(step->action).expect;
     all = operations_where(run.record, [&](const Operation& each) {
       return each.label == name && each.result != expected;

@@ -1,6 +1,7 @@
 // Explains who considered a node down and why, or why nobody did yet.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/causes/analyses.hpp"
 
@@ -126,11 +127,10 @@ CitedSetting shorter_interval(const MembershipOptions& options) {
 
 // Returns the operator's step that took the node out in that time.
 const FaultRecord* dismissal(const Case& run, NodeId node, Period time) {
-  const auto found = std::ranges::find_if(run.record.faults, [&](const FaultRecord& each) {
+  const auto found = algo::find_if(run.record.faults, [&](const FaultRecord& each) {
     const FaultTraits& traits = Faults::find(each.fault)->traits;
     return each.at >= time.from && each.at <= time.until &&
-           (traits.founds_cluster ||
-            (traits.removes_member && std::ranges::count(each.nodes, node) != 0));
+           (traits.founds_cluster || (traits.removes_member && algo::count(each.nodes, node) != 0));
   });
   return found == run.record.faults.end() ? nullptr : &*found;
 }

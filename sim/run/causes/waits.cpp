@@ -1,7 +1,8 @@
 // Follows the reasons that the protocols gave, from one wait to the next.
 #include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 #include "sim/run/causes/analyses.hpp"
 
@@ -202,7 +203,7 @@ Links follow(const Case& run, const Wait& wait, Period time) {
       return each.what == For::sources && each.node == wait.node &&
              each.partition == wait.partition;
     return wait.what == For::replicas && each.request == wait.request && each.what >= For::start &&
-           std::ranges::count(wait.on, each.node) != 0;
+           algo::count(wait.on, each.node) != 0;
   });
   if (next != nullptr && (next->what != For::sources || is_open(run, *next, time.from))) {
     if (!reaches_fault(below)) below.clear();
@@ -240,8 +241,7 @@ Links follow(const Case& run, const Wait& wait, Period time) {
               (wait.what <= For::in_sync && is_own && time.until - time.from >= 1s))) {
     append(below, no_failover(run, *wait.partition, time, primary));
   } else if (wait.what == For::in_sync && reaches_fault(below)) {
-    const auto follower =
-        std::ranges::find_if(wait.on, [&](NodeId node) { return node != wait.node; });
+    const auto follower = algo::find_if(wait.on, [&](NodeId node) { return node != wait.node; });
     if (follower != wait.on.end() && !is_own)
       append(below, tree({.kind = Kind::still_in_sync,
                           .settings = {replication_setting(*run.log, "lag", {"2s"})}},
@@ -251,7 +251,7 @@ Links follow(const Case& run, const Wait& wait, Period time) {
   } else if (wait.what == For::leader && wait.partition) {
     const auto leaders = run.log->promotions(*wait.partition, {kForever, UINT64_MAX});
     const auto after =
-        std::ranges::find_if(leaders, [&](const auto& each) { return each.when.at > wait.at; });
+        algo::find_if(leaders, [&](const auto& each) { return each.when.at > wait.at; });
     if (after != leaders.begin())
       below = obstacles(run, host_of(wait.node), {(after - 1)->node}, time);
     // The partition has never had a leader.
@@ -269,7 +269,7 @@ Links follow(const Case& run, const Wait& wait, Period time) {
 std::vector<NodeId> silent_coordinators(const Case& run,
                                         const std::vector<const Provenance::Message*>& messages,
                                         MonotonicTime until) {
-  std::set<NodeId> out;
+  TreeSet<NodeId> out;
   for (const Provenance::Message* sent : messages) {
     const MonotonicTime due = sent->sent + timeout_of(run.schedule.client).value;
     const auto is_answer = [&](const Provenance::Message* each) {
@@ -279,7 +279,7 @@ std::vector<NodeId> silent_coordinators(const Case& run,
     // The client's own timeout cuts its last try short.
     const bool is_late = due - until < until - sent->sent ||
                          span_at(run.log->node(node_of(sent->to)).down, sent->sent);
-    if (is_client(sent->from) && is_late && std::ranges::none_of(messages, is_answer))
+    if (is_client(sent->from) && is_late && algo::none_of(messages, is_answer))
       out.insert(node_of(sent->to));
   }
   return {out.begin(), out.end()};
@@ -290,8 +290,8 @@ Links of_tries(const Case& run, Address client, const std::vector<NodeId>& asked
                std::vector<NodeId> silent, Period time) {
   const Timeout timeout = timeout_of(run.schedule.client);
   // A short delay does not explain that a try timed out.
-  std::erase_if(silent, [&](NodeId node) {
-    return std::ranges::all_of(obstacles(run, client, {node}, time), [&](const CauseLink& each) {
+  algo::erase_if(silent, [&](NodeId node) {
+    return algo::all_of(obstacles(run, client, {node}, time), [&](const CauseLink& each) {
       return each.duration && *each.duration * 4 < timeout.value;
     });
   });
@@ -312,7 +312,7 @@ Links of_tries(const Case& run, Address client, const std::vector<NodeId>& asked
 // Whether the partition got a new leader so early that the wait for one explains little.
 bool has_ended_early(const Case& run, const Wait& wait, Period time) {
   if (!wait.partition || (wait.what != For::leader && wait.what != For::redirect)) return false;
-  return std::ranges::any_of(
+  return algo::any_of(
       run.log->promotions(*wait.partition, {kForever, UINT64_MAX}), [&](const auto& each) {
         return each.when.at > wait.at && each.when.at - time.from < time.until - each.when.at;
       });
@@ -375,7 +375,7 @@ Links of_operation(const Case& run, const Operation& operation, MonotonicTime sy
   };
   std::vector<NodeId> asked;
   std::vector<const Provenance::Message*> messages;
-  std::set<std::pair<RequestId, NodeId>> served;
+  TreeSet<std::pair<RequestId, NodeId>> served;
   for (const Provenance::Message& each :
        run.provenance->sent_in({reads_first ? MonotonicTime{} : time.from, time.until})) {
     if (!is_its(each.request)) continue;
@@ -386,11 +386,11 @@ Links of_operation(const Case& run, const Operation& operation, MonotonicTime sy
   }
   // The last reason of each node that was asked. If a node began to replicate the request, that
   // wait comes first, whatever it said to later tries.
-  std::map<std::pair<NodeId, bool>, Wait> last;
-  std::map<NodeId, MonotonicTime> replicating;  // since when
+  TreeMap<std::pair<NodeId, bool>, Wait> last;
+  TreeMap<NodeId, MonotonicTime> replicating;  // since when
   for (const Wait& each : run.provenance->waits) {
     if (!is_its(each.request) || each.at > time.until ||
-        served.contains({each.request, each.node}) || std::ranges::count(asked, each.node) == 0)
+        served.contains({each.request, each.node}) || algo::count(asked, each.node) == 0)
       continue;
     last[{each.node, each.what <= For::in_sync}] = each;
     if (each.what <= For::in_sync) replicating.try_emplace(each.node, each.at);
@@ -411,7 +411,7 @@ Links of_operation(const Case& run, const Operation& operation, MonotonicTime sy
                            has_kind(direct, Kind::timeout_exceeded);
   chains.emplace_hint(comes_first ? chains.begin() : chains.end(),
                       comes_first ? For::replicas : For::expiry, std::move(direct));
-  const auto best = std::ranges::find_if(
+  const auto best = algo::find_if(
       chains, [&run](const auto& each) { return reaches_fault(with_origins(run, each.second)); });
   // Without a fault, a full queue that rejected the request says more than the way to it.
   const auto plain = chains.contains(For::queue) ? chains.find(For::queue) : chains.begin();

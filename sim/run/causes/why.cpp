@@ -1,9 +1,10 @@
 #include "sim/run/causes/why.hpp"
 
 #include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/replica.hpp"
 
 namespace rejoin::sim {
@@ -16,7 +17,7 @@ std::vector<NodeId> copies_read(const CausalLog& log, const Operation& read) {
   const auto& quorums = log.read(read.id).quorums;
   const auto quorum = quorums.find(read.served_by);
   if (read.direct || quorum == quorums.end()) return {read.served_by};
-  std::set<NodeId> out = quorum->second.heard;
+  TreeSet<NodeId> out = quorum->second.heard;
   if (out.size() < replicas_needed(read.level, log.options().partitioning.replication))
     out.insert(read.served_by);
   return {out.begin(), out.end()};
@@ -61,10 +62,10 @@ Links of_sibling(const CausalLog& log, const Operation& read, const Operation& m
   const Operation* const seen =
       read.observed.empty() ? nullptr : log.world().find_write(read.observed.front());
   if (seen == nullptr || !tracks_causality(log.options().store.versions) ||
-      std::ranges::none_of(noted.looks, has_write))
+      algo::none_of(noted.looks, has_write))
     return {};
   if (log.world().seen_by(seen->id, missed.id)) {
-    const bool was_unseen = std::ranges::all_of(copies_read(log, read), [&](NodeId node) {
+    const bool was_unseen = algo::all_of(copies_read(log, read), [&](NodeId node) {
       return !noted.looks.contains(node) || !has_write(*noted.looks.find(node));
     });
     return was_unseen ? Links{} : retried_write(log, *seen, missed, noted.returned);
@@ -85,7 +86,7 @@ Links without_repeated_sources(const Links& links) {
   for (const CauseLink& each : links) {
     if (each.depth > deepest) continue;
     const bool is_repeated =
-        each.is(Kind::still_held) && std::ranges::any_of(links, [&each](const CauseLink& other) {
+        each.is(Kind::still_held) && algo::any_of(links, [&each](const CauseLink& other) {
           return other.depth == 0 && other.hosts == each.hosts && other.request == each.request;
         });
     deepest = is_repeated ? each.depth : UINT32_MAX;
@@ -117,7 +118,7 @@ Links with_end(Links links, const CausalLog& log, const Operation& write, Instan
   Links end = last_copies(log, write, now, links);
   // Each owner's own hint is then part of that.
   if (has_kind(end, Kind::only_hints))
-    std::erase_if(links, [](const CauseLink& each) {
+    algo::erase_if(links, [](const CauseLink& each) {
       return std::holds_alternative<how::Hint>(each.kind) ||
              each.is(Kind::hint_over_cap, Kind::hint_over_window, Kind::hint_expired);
     });
@@ -157,7 +158,7 @@ Links of_read(const CausalLog& log, const Operation& read, const Operation& miss
 
 // Whether a repair or a hint would have made another copy before the last one was lost.
 bool was_too_late(const Links& lack, MonotonicTime lost) {
-  return std::ranges::any_of(lack, [lost](const CauseLink& each) {
+  return algo::any_of(lack, [lost](const CauseLink& each) {
     return each.at < lost &&
            each.is(how::Repair::running, Kind::repair_not_begun, Kind::hint_over_cap,
                    Kind::hint_over_window, Kind::hint_expired);
@@ -176,7 +177,7 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
     return Replica(log, write, node, now, counts_siblings).has();
   };
   // No repair can bring a write that no member has.
-  const bool is_held = std::ranges::any_of(log.copies(write.key), [&](const auto& each) {
+  const bool is_held = algo::any_of(log.copies(write.key), [&](const auto& each) {
     return holds(each.first) && !span_at(log.node(each.first).outside, now.at);
   });
   const bool is_of_node = !suspect.is_none() && !holds(suspect);
@@ -201,9 +202,8 @@ Links of_owners(const CausalLog& log, const Operation& write, const Violation& v
   }
   if (lacks.empty()) return {};
   // If a replica has rejected the write, it does not matter that another had yet to get it.
-  if (std::ranges::any_of(lacks,
-                          [](const Links& each) { return has_kind(each, Kind::kept_other); }))
-    std::erase_if(lacks, [](const Links& each) { return has_kind(each, Kind::in_flight); });
+  if (algo::any_of(lacks, [](const Links& each) { return has_kind(each, Kind::kept_other); }))
+    algo::erase_if(lacks, [](const Links& each) { return has_kind(each, Kind::in_flight); });
   Links listed;
   for (std::size_t i = 0; i < std::min(lacks.size(), kNodesMax); ++i) append(listed, lacks[i]);
   if (lacks.size() > kNodesMax)

@@ -1,7 +1,7 @@
 // Whether a hint brought a write to its owner, or why not.
+#include "model/algo.hpp"
 #include "sim/run/causes/why_parts.hpp"
 
-#include <algorithm>
 #include <tuple>
 
 #include "model/text/hint_ends.hpp"
@@ -38,7 +38,7 @@ Links fate_of_hint(const CausalLog& log, const Noted& last, NodeId owner, Instan
     link.quote = ended->how;
     return {link};
   }
-  const bool is_volatile = std::ranges::any_of(log.options().sync.mechanisms, [](const auto& each) {
+  const bool is_volatile = algo::any_of(log.options().sync.mechanisms, [](const auto& each) {
     const Params& params = each.params;
     return each.name == "hinted-handoff" && params.has("durable") && !params.get<bool>("durable");
   });
@@ -61,7 +61,7 @@ Links of_late_sync(const CausalLog& log, const Noted& crash, RequestId write) {
     return is_any<fact::HintStored, fact::HintEnded>(each.fact);
   };
   if (crashed == nullptr || !crashed->lost_power || options.store.fsync == Duration::zero() ||
-      !log.keeps_hints() || std::ranges::any_of(log.write(write).facts, is_hint))
+      !log.keeps_hints() || algo::any_of(log.write(write).facts, is_hint))
     return {};
   return tree({.kind = Kind::periodic_sync,
                .settings = {{"store.fsync", rejoin::to_text(options.store.fsync)}}});

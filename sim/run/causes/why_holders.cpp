@@ -1,8 +1,8 @@
 // Follows a write to its end, which is the fate of its last copies.
 #include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/replica.hpp"
 
 namespace rejoin::sim::why {
@@ -30,7 +30,7 @@ Links undelivered(const CausalLog& log, const Noted& last, NodeId owner, Instant
 
 // Explains a write that no owner has ever stored, because a sloppy quorum took it.
 Links of_hints(const CausalLog& log, const Operation& write, Instant now) {
-  std::map<std::pair<NodeId, NodeId>, const Noted*> last;  // by holder and owner
+  TreeMap<std::pair<NodeId, NodeId>, const Noted*> last;  // by holder and owner
   MonotonicTime stored{};
   for (const Noted& each : log.write(write.id).facts) {
     if (each.event > now.event) break;
@@ -42,7 +42,7 @@ Links of_hints(const CausalLog& log, const Operation& write, Instant now) {
     if (ended != nullptr && last.contains({each.node, ended->owner}))
       last[{each.node, ended->owner}] = &each;
   }
-  std::set<NodeId> nodes;
+  TreeSet<NodeId> nodes;
   Links fates;
   for (const auto& [pair, noted] : last) {
     const auto* const ended = std::get_if<fact::HintEnded>(&noted->fact);
@@ -66,7 +66,7 @@ Links of_hints(const CausalLog& log, const Operation& write, Instant now) {
 
 Links last_copies(const CausalLog& log, const Operation& write, Instant now, const Links& known) {
   if (!log.world().system().reports_internals) return {};
-  const bool has_loss = std::ranges::any_of(
+  const bool has_loss = algo::any_of(
       known, [](const CauseLink& each) { return std::holds_alternative<how::Had>(each.kind); });
   std::vector<NodeId> holders;
   std::size_t outside = 0;

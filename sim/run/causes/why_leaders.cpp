@@ -1,4 +1,5 @@
 // The causes that lie in a change of a partition's leader or owners, or in its log.
+#include "model/algo.hpp"
 #include "sim/run/causes/why_parts.hpp"
 
 #include <algorithm>
@@ -99,7 +100,7 @@ Links empty_leader(const CausalLog& log, const Key& key, Instant now) {
                noted.event < each.when.event;
       };
       const auto repairs = node.repairs.find(partition);
-      if (repairs != node.repairs.end() && std::ranges::any_of(repairs->second, refills)) continue;
+      if (repairs != node.repairs.end() && algo::any_of(repairs->second, refills)) continue;
       const std::vector<Address> hosts{host_of(each.node)};
       out = tree({.kind = Kind::data_wiped, .hosts = hosts, .at = wipe.at},
                  tree({.kind = Kind::empty_leader,
@@ -143,7 +144,7 @@ Links old_map(const CausalLog& log, const Operation& write) {
   const std::optional<Span> removed = span_at(log.node(write.served_by).outside, write.invoked);
   if (!removed || removed->from == MonotonicTime{} ||
       removed->until.value_or(kForever) < write.returned ||
-      std::ranges::count(log.write(write.id).owners, write.served_by) == 0)
+      algo::count(log.write(write.id).owners, write.served_by) == 0)
     return {};
   return tree({.kind = Kind::old_map,
                .hosts = {host_of(write.served_by)},
@@ -260,7 +261,7 @@ Links stopped_follower(const CausalLog& log, const Operation& write, NodeId node
   for (const auto& [holder, copies] : log.copies(write.key)) {
     const auto repairs = log.node(holder).repairs.find(log.world().partition_of_key(write.key));
     if (holder == node || repairs == log.node(holder).repairs.end() || copies.empty() ||
-        std::ranges::count(copies.back().writes, write.id) == 0)
+        algo::count(copies.back().writes, write.id) == 0)
       continue;
     const Noted& last = repairs->second.back();
     const auto* const failed = std::get_if<fact::RepairFailed>(&last.fact);

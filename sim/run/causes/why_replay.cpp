@@ -1,14 +1,14 @@
 // Replays a run with a causal log, to explain its stale reads.
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/check.hpp"
 #include "model/flat_map.hpp"
 #include "model/run_events.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/causes/causal_log.hpp"
 #include "sim/run/causes/why.hpp"
@@ -26,7 +26,7 @@ void explain(const Schedule& schedule, const RunOptions& options,
   for (const Operation& each : record.history) {
     if (const Operation** const wanted = operations.find(each.id)) *wanted = &each;
   }
-  std::set<Key> keys;
+  TreeSet<Key> keys;
   MonotonicTime end{};
   for (const WrongRead& each : wrong) {
     CHECK_THAT(operations[each.read] != nullptr);
@@ -40,7 +40,7 @@ void explain(const Schedule& schedule, const RunOptions& options,
     // These checks are the most expensive. A system that reports its internals is not read for
     // them.
     const bool is_only_watched = capabilities_of(schedule).reports_internals;
-    std::erase_if(replay.check, [is_only_watched](const std::string& name) {
+    algo::erase_if(replay.check, [is_only_watched](const std::string& name) {
       const InvariantSpec* const spec = Invariants::find(name);
       return is_only_watched && spec != nullptr && spec->traits.keeps_history &&
              !spec->traits.needs_audit;
@@ -53,7 +53,7 @@ void explain(const Schedule& schedule, const RunOptions& options,
     log.attach(logged);
     (void)run(replay, logged);
   }
-  std::map<RequestId, std::string> texts;
+  TreeMap<RequestId, std::string> texts;
   for (const WrongRead& each : wrong) {
     // The history has no preloaded writes, and that of a long run none of a workload.
     const Operation* const missed = operations[each.missed] != nullptr

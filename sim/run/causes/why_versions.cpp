@@ -1,6 +1,7 @@
 // Explains why one version of a key won against another.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/run/causes/why_parts.hpp"
 
 namespace rejoin::sim::why {
@@ -66,7 +67,7 @@ CauseLink rule_of(const CausalLog& log, RequestId lost, RequestId won, bool in_r
 // Returns nothing unless the client has sent the write again.
 std::vector<CausalLog::Try> tries_of(const CausalLog& log, const Operation& write, Instant now) {
   std::vector<CausalLog::Try> out = log.write(write.id).tries;
-  std::erase_if(out, [now](const auto& each) { return each.arrived.event > now.event; });
+  algo::erase_if(out, [now](const auto& each) { return each.arrived.event > now.event; });
   if (!out.empty() && out.front().attempt >= out.back().attempt) out.clear();
   return out;
 }
@@ -87,7 +88,7 @@ MonotonicTime first_stored(const CausalLog& log, const Operation& write) {
   MonotonicTime out = kForever;
   for (const auto& [node, copies] : log.copies(write.key)) {
     for (const CausalLog::Copy& copy : copies) {
-      if (std::ranges::count(copy.writes, write.id) != 0) out = std::min(out, copy.cause.at);
+      if (algo::count(copy.writes, write.id) != 0) out = std::min(out, copy.cause.at);
     }
   }
   return out;
@@ -118,7 +119,7 @@ Links retried_write(const CausalLog& log, const Operation& older, const Operatio
   };
   CauseLink outcome{.kind = how::Returned::any_try};
   if (tries.size() == 2 && newer.served_by != first.coordinator &&
-      std::ranges::none_of(log.hops(older.id), is_spread))
+      algo::none_of(log.hops(older.id), is_spread))
     outcome.kind = how::Returned::first_try;
   if (const MonotonicTime changed = first_stored(log, newer);
       older.id != newer.id && changed < last.arrived.at)

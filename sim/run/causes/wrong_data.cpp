@@ -1,7 +1,7 @@
 // Finds the write that a wrong read, a loss or a difference between replicas is about.
-#include <algorithm>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "sim/invariants/cited.hpp"
 #include "sim/run/causes/analyses.hpp"
 #include "sim/run/causes/subjects.hpp"
@@ -17,7 +17,7 @@ class WrongData {
 
   [[nodiscard]] Links links() const {
     const World& world = run_.log->world();
-    if (const auto read = std::ranges::find(named_, OperationKind::read, &Operation::kind);
+    if (const auto read = algo::find(named_, OperationKind::read, &Operation::kind);
         read != named_.end())
       return of_read(**read);
     if (const CountedWrite counted = counted_write(*run_.log, about_); counted.write != nullptr) {
@@ -53,7 +53,7 @@ class WrongData {
       Links out = of_write(*write, seen);
       if (out.empty()) continue;
       const std::vector<Address> node{host_of(about_.violation->node)};
-      if (seen.code == "diverged" && std::ranges::count(out, node, &CauseLink::hosts) == 0)
+      if (seen.code == "diverged" && algo::count(out, node, &CauseLink::hosts) == 0)
         out = tree({.kind = Kind::extra_write, .hosts = node}, out);
       if (run_.provenance != nullptr && about_.violation->is_final)
         append(out, of_election(run_, world.partition_of_key(write->key), {symptom_, symptom_}));
@@ -108,7 +108,7 @@ class WrongData {
       if (changes_key(each->kind) && each->key == read.key && each->result == ResultKind::ok &&
           each->returned < read.invoked &&
           (!read.observed.empty() || each->kind == OperationKind::write) &&
-          std::ranges::all_of(read.observed, is_older) && log.read(read.id).missed != RequestId{})
+          algo::all_of(read.observed, is_older) && log.read(read.id).missed != RequestId{})
         return why_read_missed(log, read, *each);
     }
     for (const Operation* each : named_) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim {
 
 void FewestCopies::on_change(const Fact& fact) {
@@ -22,7 +24,7 @@ void FewestCopies::on_change(const Fact& fact) {
 void FewestCopies::count_preloaded() {
   for (std::uint32_t p = 0; world_.untouched_keys() != 0 && p < world_.partition_count(); ++p) {
     if (world_.untouched_keys(PartitionId(p)) == 0) continue;
-    const std::int64_t copies = std::ranges::count_if(
+    const std::int64_t copies = algo::count_if(
         world_.first_owners(PartitionId(p)),
         [this](NodeId id) { return world_.node(id).up || world_.node(id).starts == 0; });
     fewest_ = std::min(fewest_.value_or(copies), copies);
@@ -42,9 +44,9 @@ void FewestCopies::count(const KeyHistory* history) {
       return world_.node(node).up && world_.logs().awaits_apply(node, write.id);
     };
     const std::vector<NodeId>& owners = world_.map().owners_of(history->partition);
-    std::int64_t copies = std::ranges::count_if(owners, is_logged);
+    std::int64_t copies = algo::count_if(owners, is_logged);
     for (const auto& [node, partition, held] : history->stored->holders) {
-      const bool is_counted = is_logged(node->node) && std::ranges::count(owners, node->node) != 0;
+      const bool is_counted = is_logged(node->node) && algo::count(owners, node->node) != 0;
       if (node->up && partition == history->partition && held && held->any_origin(is_current) &&
           !is_counted)
         ++copies;

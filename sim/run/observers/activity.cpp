@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/listing.hpp"
 #include "model/system.hpp"
@@ -41,19 +42,19 @@ std::string client_in_no_group(const Step& step, const ClusterOptions& cluster) 
     for (const Selectors& group : *groups) hosts.insert(hosts.end(), group.begin(), group.end());
   }
   const auto has = [&](Selector::Kind kind) {
-    return std::ranges::count(hosts, kind, &Selector::kind) != 0;
+    return algo::count(hosts, kind, &Selector::kind) != 0;
   };
   const bool places_some = has(Selector::Kind::others) && has(Selector::Kind::client);
   if (!places_some || cluster.system.deployment.driver.empty()) return {};
   for (std::uint32_t n = 1; n <= cluster.clients; ++n) {
-    if (std::ranges::count(hosts, ClientId(n), &Selector::client) == 0) return to_name(ClientId(n));
+    if (algo::count(hosts, ClientId(n), &Selector::client) == 0) return to_name(ClientId(n));
   }
   return {};
 }
 
 // The file expects a violation, or says how many operations fail.
 bool expects_failures(const Expectation& expect) {
-  return !expect.violates.empty() || std::ranges::any_of(expect.metrics, [](const auto& metric) {
+  return !expect.violates.empty() || algo::any_of(expect.metrics, [](const auto& metric) {
     const auto& [name, bound] = metric;
     if (name == "acknowledged_writes") return bound.equals == 0 || bound.at_most == 0;
     const bool counts_failures = name == "failed_operations" || name == "abandoned_operations" ||
@@ -69,7 +70,7 @@ bool step_may_send(const Step& step, OperationKind wanted) {
            (wanted == OperationKind::write && changes_key(kind));
   };
   if (const auto* const workload = std::get_if<action::Workload>(&step.action))
-    return std::ranges::any_of(workload->mix, [&](const auto& each) { return fits(each.first); });
+    return algo::any_of(workload->mix, [&](const auto& each) { return fits(each.first); });
   const auto* const operate = std::get_if<action::Operate>(&step.action);
   return operate != nullptr && fits(operate->kind);
 }
@@ -103,7 +104,7 @@ void Activity::after_fact(MonotonicTime at, const FactSource& /*source*/, const 
     last_refusals_[rejected->kind] = rejected->why;
     if (rejections_.size() < kRejectionsMax) rejections_[rejected->request] = rejected->why;
   } else if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
-    const Step& step = *std::ranges::find(schedule_.timeline, ended->label, &Step::label);
+    const Step& step = *algo::find(schedule_.timeline, ended->label, &Step::label);
     Disturbances& faults = std::get<action::Inject>(step.action).may_miss ? drawn_ : scripted_;
     --faults.in_force;
     faults.last = at;
@@ -153,7 +154,7 @@ void Activity::count_functions(const Operation& operation, Excuse excuse) {
     return count_as(name, model->find_function(name)->changes);
   }
   for (const history::Function& function : model->functions) {
-    if (std::ranges::count(micro_ops, function.name, &history::MicroOp::function) == 0) continue;
+    if (algo::count(micro_ops, function.name, &history::MicroOp::function) == 0) continue;
     count_as(std::string(function.name), function.changes);
   }
   if (micro_ops.size() > 1) count_as("txn", true);
@@ -166,7 +167,7 @@ void Activity::count(const Operation& operation, Outcomes& outcomes, Excuse excu
     outcomes.first = kernel_.now();
     for (const auto& [id, node] : world_.nodes()) outcomes.down.push_back(id);
   }
-  std::erase_if(outcomes.down, [this](NodeId id) { return world_.node(id).up; });
+  algo::erase_if(outcomes.down, [this](NodeId id) { return world_.node(id).up; });
   outcomes.last = std::max(outcomes.last, operation.invoked);
   if (operation.result == ResultKind::unavailable) ++outcomes.refused;
   if (excuse > outcomes.weakest || (excuse == outcomes.weakest && !outcomes.reply.empty())) return;
@@ -181,7 +182,7 @@ bool Activity::Disturbances::disturbed(const Operation& operation) const {
 }
 
 Activity::Excuse Activity::excuse_of(const Operation& failed) const {
-  const auto step = std::ranges::find(schedule_.timeline, failed.label, &Step::label);
+  const auto step = algo::find(schedule_.timeline, failed.label, &Step::label);
   const auto* const operate =
       step == schedule_.timeline.end() ? nullptr : std::get_if<action::Operate>(&step->action);
   if (operate != nullptr && operate->expect == failed.result) return Excuse::expected;
@@ -190,7 +191,7 @@ Activity::Excuse Activity::excuse_of(const Operation& failed) const {
 }
 
 bool Activity::has_outage(const Operation& failed) const {
-  return std::ranges::any_of(world_.nodes(), [&failed](const auto& each) {
+  return algo::any_of(world_.nodes(), [&failed](const auto& each) {
     const ShadowNode& node = each.second;
     if (!node.up) return node.starts != 0;
     return node.starts > 1 && failed.invoked <= node.started + kRecoveryAfterFault;
@@ -203,7 +204,7 @@ bool Activity::is_accepted(const std::string& kind, const Outcomes& outcomes) co
   const bool is_singled_out =
       outcomes.changes && writes_.succeeded != 0 && !functions_.contains(kind);
   return (expects_failures(expect) && !is_singled_out) ||
-         std::ranges::any_of(expect.vacuous, [&](const std::string& name) {
+         algo::any_of(expect.vacuous, [&](const std::string& name) {
            return name == kind || name == (outcomes.changes ? "writes" : "reads") ||
                   name == "never-served";
          });
@@ -266,7 +267,7 @@ std::string Activity::why_no_step(OperationKind kind) const {
   std::vector<std::string> labels;
   for (const Step& step : schedule_.timeline) {
     if (!step_may_send(step, kind)) continue;
-    if (std::ranges::count(record_.unfired, step.label) == 0) return {};
+    if (algo::count(record_.unfired, step.label) == 0) return {};
     labels.push_back(step.label);
   }
   if (labels.empty()) return "no step " + verb;
@@ -304,13 +305,13 @@ std::string Activity::why_all_failed(OperationKind kind, const Outcomes& outcome
 void Activity::explain_unjudged() {
   if (record_.unjudged.empty()) return;
   const bool are_all_down =
-      std::ranges::none_of(world_.nodes(), [](const auto& each) { return each.second.up; });
+      algo::none_of(world_.nodes(), [](const auto& each) { return each.second.up; });
   const std::vector<WorkloadUse> models = workloads_of(schedule_);
   for (const std::string& name : required_invariants(schedule_)) {
     const auto why = record_.unjudged.find(name);
     if (why == record_.unjudged.end()) continue;
-    const auto* const listed = std::ranges::find(kLoadNeeds, name, &LoadNeed::invariant);
-    const bool is_of_model = std::ranges::any_of(
+    const auto* const listed = algo::find(kLoadNeeds, name, &LoadNeed::invariant);
+    const bool is_of_model = algo::any_of(
         models, [&name](const WorkloadUse& use) { return use.workload->invariant == name; });
     const LoadNeed need =
         listed != std::end(kLoadNeeds) ? *listed : LoadNeed{name, is_of_model, is_of_model};

@@ -12,11 +12,11 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/system/load_kinds.hpp"
 #include "sim/system/observer.hpp"
 
@@ -95,11 +95,11 @@ class Activity final : public RunObserver {
   LoadKinds kinds_;
   std::array<Outcomes, std::size(kLoadKinds)> by_kind_{
       {{.changes = true}, {.changes = true}, {.changes = true}, {}}};
-  std::map<std::string, Outcomes> functions_;  // and `txn`, for several micro-operations at once
-  std::map<OperationKind, std::string> last_refusals_;
-  std::map<RequestId, std::string> rejections_;  // of replies to open requests
+  TreeMap<std::string, Outcomes> functions_;  // and `txn`, for several micro-operations at once
+  TreeMap<OperationKind, std::string> last_refusals_;
+  TreeMap<RequestId, std::string> rejections_;  // of replies to open requests
   // Why replies without an excuse were rejected. Those of reads are kept by their key and `via`.
-  std::map<std::pair<Key, NodeId>, std::string> unusable_replies_;
+  TreeMap<std::pair<Key, NodeId>, std::string> unusable_replies_;
   Disturbances drawn_;
   Disturbances scripted_;
   bool shows_leader_ = false;

@@ -9,12 +9,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "model/run_events.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -51,8 +51,8 @@ class ClusterTimes {
   const Kernel& kernel_;
   const World& world_;
   RunEvents& events_;
-  std::map<Role, std::size_t> open_;  // Each has its index in RunEvents::tenures.
-  RunEvents::Links cut_;              // These links are cut now.
+  TreeMap<Role, std::size_t> open_;  // Each has its index in RunEvents::tenures.
+  RunEvents::Links cut_;             // These links are cut now.
   std::size_t cut_links_ = 0;
 };
 

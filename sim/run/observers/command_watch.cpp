@@ -1,7 +1,6 @@
 #include "sim/run/observers/command_watch.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "sim/kernel/resident.hpp"
 
@@ -68,7 +67,7 @@ void CommandWatch::add_to(RunRecord& record, const Timeline& timeline, bool expe
   using enum FaultRecord::Command;
   for (FaultRecord& fault : record.faults) {
     if (Faults::find(fault.fault)->traits.command.empty()) continue;
-    const auto step = std::ranges::find(schedule_.timeline, fault.label, &Step::label);
+    const auto step = algo::find(schedule_.timeline, fault.label, &Step::label);
     const std::uint64_t done =
         timeline.done_by(static_cast<std::size_t>(step - schedule_.timeline.begin()));
     const bool has_no_result =

@@ -4,9 +4,9 @@
 // the step and its end. Only the simulator's own state counts, and never the command's output.
 #pragma once
 
-#include <set>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/run/timeline/timeline.hpp"
 #include "sim/system/observer.hpp"
 
@@ -32,9 +32,9 @@ class CommandWatch final : public RunObserver {
   Kernel& kernel_;
   bool has_had_fault_ = false;
   // These hold the labels of steps.
-  std::set<std::string> in_force_;
-  std::set<std::string> running_;
-  std::set<std::string> disturbed_;
+  TreeSet<std::string> in_force_;
+  TreeSet<std::string> running_;
+  TreeSet<std::string> disturbed_;
 };
 
 }  // namespace rejoin::sim

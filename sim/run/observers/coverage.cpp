@@ -1,11 +1,11 @@
 #include "sim/run/observers/coverage.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string_view>
 #include <variant>
 
 #include "model/message.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/system/system.hpp"
 
@@ -62,7 +62,7 @@ Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts, con
 
 std::vector<Unreached> unreached(const Reached& reached) {
   std::vector<Unreached> out;
-  std::set<std::string_view> said;
+  TreeSet<std::string_view> said;
   for (const MilestoneSpec& spec : kMilestones) {
     const auto at = reached.phases.find(std::string(spec.name));
     if (at == reached.phases.end() || at->second != 0) continue;

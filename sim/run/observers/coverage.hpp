@@ -5,7 +5,6 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,14 +12,15 @@
 #include "model/campaign_record.hpp"
 #include "model/probes.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/kernel.hpp"
 
 namespace rejoin::sim {
 
 // Counts by name. Whatever the schedule cannot reach has no entry.
 struct Reached {
-  std::map<std::string, std::uint64_t> phases{};    // `read during a repair`
-  std::map<std::string, std::uint64_t> messages{};  // by kind: 1, or 0
+  TreeMap<std::string, std::uint64_t> phases{};    // `read during a repair`
+  TreeMap<std::string, std::uint64_t> messages{};  // by kind: 1, or 0
 };
 
 // The entries that are 0 in the sum of many runs. It lists only those messages that every scenario

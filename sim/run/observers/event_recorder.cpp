@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/run/observers/event_rows.hpp"
 #include "sim/system/running_system.hpp"
 #include "sim/system/value_source.hpp"
@@ -97,7 +98,7 @@ void EventRecorder::on_end(const RunRecord& record) {
       for (const Operation* write : world_.newest_acknowledged(history)) add_ghost(id, *write);
     }
   }
-  std::ranges::stable_sort(events_.ghosts, {}, &RunEvents::Ghost::at);
+  algo::stable_sort(events_.ghosts, {}, &RunEvents::Ghost::at);
   times_.finish(record.virtual_end);
   cluster_.finish(record.virtual_end);
   events_.spans = times_.spans();

@@ -13,11 +13,11 @@
 
 #include <cstdint>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 
 #include "model/run_events.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/observers/cluster_times.hpp"
 #include "sim/run/observers/replica_times.hpp"
 #include "sim/system/observer.hpp"
@@ -74,7 +74,7 @@ class EventRecorder final : public RunObserver {
   ReplicaTimes times_;
   ClusterTimes cluster_;
   const std::unique_ptr<EventRows> rows_;
-  std::set<std::pair<std::uint32_t, RequestId>> haunted_;  // host and write: has its ghost
+  TreeSet<std::pair<std::uint32_t, RequestId>> haunted_;  // host and write: has its ghost
 };
 
 }  // namespace rejoin::sim

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/sized_value.hpp"
 #include "model/text/value_excerpt.hpp"
@@ -145,7 +146,7 @@ std::uint32_t EventRows::host_of(Address address) {
   std::string name = to_name(address);
   for (const auto& [id, node] : world_.nodes()) {
     if (kernel_.address_of(id) == address) return hosts_[address.value] = id.value - 1;
-    if (std::ranges::count(kernel_.twins_of(id), address) != 0) name = "twin of " + to_name(id);
+    if (algo::count(kernel_.twins_of(id), address) != 0) name = "twin of " + to_name(id);
   }
   hosts_[address.value] = static_cast<std::uint32_t>(events_.hosts.size());
   events_.hosts.push_back(std::move(name));
@@ -273,8 +274,8 @@ void EventRows::on_send(MonotonicTime at, std::uint64_t event, Address from, Add
 void EventRows::on_delivery(const TraceEvent& event) {
   Link* const link = find_link(event.from, event.host);
   if (link == nullptr || link->empty()) return;
-  auto found = std::ranges::find(*link, hash64(event.payload), &UnderWay::frame);
-  if (found == link->end()) found = std::ranges::find_if(*link, &UnderWay::corrupted);
+  auto found = algo::find(*link, hash64(event.payload), &UnderWay::frame);
+  if (found == link->end()) found = algo::find_if(*link, &UnderWay::corrupted);
   if (found == link->end()) return;
   if (RunEvents::Message* const message = find_row(found->serial)) {
     message->arrived = event.at;
@@ -289,7 +290,7 @@ void EventRows::on_delivery(const TraceEvent& event) {
 EventRows::UnderWay* EventRows::find_tagged(Address from, Address to, const Tag& tag) {
   Link* const link = find_link(from, to);
   if (link == nullptr) return nullptr;
-  const auto found = std::ranges::find_if(*link, [&tag](const UnderWay& each) {
+  const auto found = algo::find_if(*link, [&tag](const UnderWay& each) {
     return each.kind == tag.kind && each.identity == tag.identity && each.attempt == tag.attempt;
   });
   return found == link->end() ? nullptr : &*found;
@@ -302,7 +303,7 @@ void EventRows::on_drop(Address from, Address to, const Tag& tag, DropReason rea
   if (RunEvents::Message* const message = find_row(serial))
     message->fate = event_rows::kFirstDropped + static_cast<std::uint32_t>(reason);
   Link& link = *find_link(from, to);
-  link.erase(std::ranges::find(link, serial, &UnderWay::serial));
+  link.erase(algo::find(link, serial, &UnderWay::serial));
 }
 
 void EventRows::on_mishap(MonotonicTime at, Address from, Address to, const Tag& tag,

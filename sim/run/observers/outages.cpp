@@ -1,5 +1,6 @@
 #include "sim/run/observers/outages.hpp"
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "sim/faults/fault.hpp"
 
@@ -17,11 +18,8 @@ std::string loss_text(const fact::DiskHarmed& harm) {
 
 // An operation on a disk that no fault has ever made fail can only have failed for lack of room.
 bool OutageRecorder::is_full(NodeId node) const {
-  const auto has_it = [node](const auto& step) {
-    return std::ranges::count(step.second, node) != 0;
-  };
-  return std::ranges::any_of(full_, has_it) ||
-         (has_capacity_ && std::ranges::none_of(failing_, has_it));
+  const auto has_it = [node](const auto& step) { return algo::count(step.second, node) != 0; };
+  return algo::any_of(full_, has_it) || (has_capacity_ && algo::none_of(failing_, has_it));
 }
 
 void OutageRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
@@ -32,13 +30,13 @@ void OutageRecorder::after_fact(MonotonicTime at, const FactSource& source, cons
     const auto stops = [](const Claim& each) {
       return each.hold == Hold::kills || each.hold == Hold::cycles || each.hold == Hold::renews;
     };
-    if (std::ranges::none_of(Faults::find(fault->fault)->claims, stops) &&
-        !fault->traits.stops_later && !fault->traits.removes_member)
+    if (algo::none_of(Faults::find(fault->fault)->claims, stops) && !fault->traits.stops_later &&
+        !fault->traits.removes_member)
       return;
     for (const NodeId each : fault->nodes) steps_[each] = fault->label;
   } else if (const auto* const ended = std::get_if<fact::FaultEnded>(&fact)) {
     full_.erase(ended->label);
-    const auto begun = std::ranges::find(record_.faults, ended->label, &FaultRecord::label);
+    const auto begun = algo::find(record_.faults, ended->label, &FaultRecord::label);
     if (begun != record_.faults.end()) begun->until = at;
   } else if (node.is_none() || source.twin) {
     return;

@@ -2,6 +2,7 @@
 // serves external systems and runs that are too long for a replay.
 #pragma once
 
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -26,11 +27,11 @@ class OutageRecorder final : public RunObserver {
 
   RunRecord& record_;
   bool has_capacity_ = false;
-  std::map<NodeId, std::string> steps_;   // the last that could stop or start each node
-  std::map<NodeId, std::size_t> latest_;  // in RunRecord::outages
-  std::map<NodeId, std::vector<std::string>> harmed_;   // files, until the node next stops
-  std::map<std::string, std::vector<NodeId>> full_;     // disks, by step
-  std::map<std::string, std::vector<NodeId>> failing_;  // likewise
+  TreeMap<NodeId, std::string> steps_;                // the last that could stop or start each node
+  TreeMap<NodeId, std::size_t> latest_;               // in RunRecord::outages
+  TreeMap<NodeId, std::vector<std::string>> harmed_;  // files, until the node next stops
+  TreeMap<std::string, std::vector<NodeId>> full_;    // disks, by step
+  TreeMap<std::string, std::vector<NodeId>> failing_;  // likewise
 };
 
 }  // namespace rejoin::sim

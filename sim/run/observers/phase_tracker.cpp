@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/system/running_system.hpp"
 #include "sim/system/system.hpp"
 #include "sim/system/targets.hpp"
@@ -45,7 +46,7 @@ std::vector<Address> victims_of(const action::Inject& inject, const Moment& mome
       if (set != largest || sets.size() == 1) out.insert(out.end(), set->begin(), set->end());
     }
   }
-  std::stable_sort(out.begin(), out.end());
+  algo::stable_sort(out);
   return out;
 }
 
@@ -168,7 +169,7 @@ void PhaseTracker::on_stop(NodeId id, Node& node) {
   if (!run_.world.node(id).torn.empty()) count("unsynced write lost by a crash");
   if (is_in(id, leading, now_)) on_leader_lost(node);
   if (update_repairs(id)) count("crash during a repair");
-  if (std::ranges::none_of(run_.world.nodes(), [](const auto& each) { return each.second.up; })) {
+  if (algo::none_of(run_.world.nodes(), [](const auto& each) { return each.second.up; })) {
     count("no node up");
   }
   if (!is_in(id, down, now_)) ++down_;

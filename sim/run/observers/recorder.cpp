@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/records/metrics.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/deletes.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/causes/why.hpp"
@@ -25,8 +27,7 @@ bool changes_data(const Step& step) {
   if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
     if (workload->background) return false;  // Its step completes before its first operation.
     return !workload->model.empty() ||
-           std::any_of(workload->mix.begin(), workload->mix.end(),
-                       [](const auto& each) { return changes_key(each.first); });
+           algo::any_of(workload->mix, [](const auto& each) { return changes_key(each.first); });
   }
   const auto* operate = std::get_if<action::Operate>(&step.action);
   return operate != nullptr && operate->kind != OperationKind::read;
@@ -35,7 +36,7 @@ bool changes_data(const Step& step) {
 bool may_start_nodes(const Step& step) {
   const auto* inject = std::get_if<action::Inject>(&step.action);
   if (inject == nullptr) return std::holds_alternative<action::End>(step.action);
-  return std::ranges::count(Faults::find(inject->fault)->claims, Hold::renews, &Claim::hold) != 0;
+  return algo::count(Faults::find(inject->fault)->claims, Hold::renews, &Claim::hold) != 0;
 }
 
 void warn_of_absent_peers(const Step& repair, const World& world, RunRecord& record) {
@@ -114,7 +115,7 @@ void Recorder::on_expired(const Step& step) {
 
 void Recorder::complete_row(std::size_t transition, bool writes, bool starts_nodes) {
   take_row(transition);
-  std::set<NodeId> awaited;
+  TreeSet<NodeId> awaited;
   for (const NodeSnapshot& cell : record_.transitions[transition].nodes) {
     if (starts_nodes && !world_.node(cell.node).up) awaited.insert(cell.node);
   }
@@ -195,13 +196,13 @@ void Recorder::add_effects(const Timeline& timeline) {
 
 // What clients were answered: known when the run has ended, for an answer may never come.
 void Recorder::add_answers() {
-  std::map<std::string_view, Answers> answers = streamed_;
+  TreeMap<std::string_view, Answers> answers = streamed_;
   for (const Operation& operation : record_.history) {
     answers[operation.label].count(operation);
     const bool open = !operation.returned && !given_up_.contains(operation.id);
     if (open) note_unanswered(operation);
   }
-  std::set<std::string_view> optional;
+  TreeSet<std::string_view> optional;
   for (const Step& step : schedule_.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr && operate->may_miss) optional.insert(step.label);
@@ -232,10 +233,10 @@ void Recorder::take_late_rows() {
   for (auto& [row, late] : late_rows_) {
     if (!late.taken && !late.over) take_row(row);
     late.over = true;
-    std::erase_if(late.awaited, [this](NodeId node) { return world_.node(node).up; });
+    algo::erase_if(late.awaited, [this](NodeId node) { return world_.node(node).up; });
     if (record_.transitions[row].at < record_.transitions.back().at) late.awaited.clear();
   }
-  std::erase_if(late_rows_, [](const auto& each) { return each.second.awaited.empty(); });
+  algo::erase_if(late_rows_, [](const auto& each) { return each.second.awaited.empty(); });
 }
 
 void Recorder::take_rows_of(NodeId returned) {
@@ -279,8 +280,7 @@ void Recorder::note(MonotonicTime at, const FactSource& source, const Fact& fact
 }
 
 void Recorder::warn(const DeclaredDiagnosis& warning) {
-  if (std::ranges::count(record_.diagnoses, warning.says, &Diagnosis::says) == 0)
-    record_.warn(warning);
+  if (algo::count(record_.diagnoses, warning.says, &Diagnosis::says) == 0) record_.warn(warning);
 }
 
 // False unless the fact is about an operation that the history leaves out.
@@ -464,12 +464,12 @@ void Recorder::note_overruled(const fact::RecordWritten& written) {
 
 // What was acknowledged, and is nowhere: nobody who wrote in its place had seen it.
 void Recorder::count_conflicts() {
-  std::set<RequestId> lost = hidden_;
+  TreeSet<RequestId> lost = hidden_;
   for (const RequestId id : overruled_) {
     const Operation* const write = world_.find_write(id);
     if (write == nullptr) continue;
     const ShadowKey& key = *world_.history_of(write->key)->stored;
-    const bool is_held = std::ranges::any_of(key.holders, [&](const ShadowKey::Holder& holder) {
+    const bool is_held = algo::any_of(key.holders, [&](const ShadowKey::Holder& holder) {
       return holder.partition == key.partition && holder.record && !holder.record->erased &&
              holder.record->any_origin([id](RequestId origin) { return origin == id; });
     });
@@ -495,7 +495,7 @@ void Recorder::finish(const Timeline& timeline, const WriteTally& writes) {
   }
   // An operation that reads before it writes is reported later than it began.
   if (!std::ranges::is_sorted(record_.history, {}, &Operation::invoked)) {
-    std::ranges::stable_sort(record_.history, {}, &Operation::invoked);
+    algo::stable_sort(record_.history, {}, &Operation::invoked);
   }
 }
 
@@ -512,7 +512,7 @@ void Recorder::add_metrics(const WriteTally& writes) {
   for (const MetricSpec& metric : metric_specs()) {
     if (metric.of >= MetricOf::workload) continue;  // Other observers add those.
     const std::uint64_t* const count = counts_.find(metric.name);
-    record_.metrics.emplace_hint(record_.metrics.end(), metric.name,
+    record_.metrics.emplace_last(metric.name,
                                  count == nullptr ? 0 : static_cast<std::int64_t>(*count));
   }
   for (std::size_t p = 0; p < kPurposeCount; ++p) {

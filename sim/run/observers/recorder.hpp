@@ -3,14 +3,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/run/causes/why.hpp"
 #include "sim/run/metrics/fewest_copies.hpp"
 #include "sim/run/metrics/stale_time.hpp"
@@ -81,9 +80,9 @@ class Recorder final : public RunObserver {
   std::vector<WrongRead>* unexplained_;
   bool verdict_only_;
   bool keeps_history_;
-  std::map<std::size_t, std::size_t> row_of_step_;
-  std::map<std::size_t, std::size_t> fault_of_step_;  // index into record_.faults
-  std::map<std::size_t, std::string> endings_;        // by step: the sentence for its expiry
+  TreeMap<std::size_t, std::size_t> row_of_step_;
+  TreeMap<std::size_t, std::size_t> fault_of_step_;  // index into record_.faults
+  TreeMap<std::size_t, std::string> endings_;        // by step: the sentence for its expiry
   // Rows that are taken later than their step completes, but before the next step fires: a write
   // that one replica has acknowledged is still on its way to the others; nodes that restart are
   // shown when they are back in the cluster, or, where the next step does not wait for that, as
@@ -91,20 +90,20 @@ class Recorder final : public RunObserver {
   // process has started or stopped for another reason. The row of a start is also taken before any
   // store changes, so it shows the keys of its own time.
   struct LateRow {
-    std::set<NodeId> awaited;
+    TreeSet<NodeId> awaited;
     bool taken = false;  // when one of them was back
     bool over = false;   // the next step has fired
     bool writes = false;
   };
-  std::map<std::size_t, LateRow> late_rows_;
-  MonotonicTime rows_due_ = kForever;            // of the first late row that is not over
-  FlatMap<std::size_t, RequestId> operations_;   // index into record_.history
-  std::map<RequestId, MonotonicTime> given_up_;  // operations that were abandoned
+  TreeMap<std::size_t, LateRow> late_rows_;
+  MonotonicTime rows_due_ = kForever;           // of the first late row that is not over
+  FlatMap<std::size_t, RequestId> operations_;  // index into record_.history
+  TreeMap<RequestId, MonotonicTime> given_up_;  // operations that were abandoned
   // By label. The operations of a long run's workloads are counted, and left out of the history.
-  std::map<std::string_view, Answers> streamed_;
+  TreeMap<std::string_view, Answers> streamed_;
   ClientFigures figures_;
-  std::set<std::string> read_steps_;                 // labels
-  std::map<NodeId, std::vector<Span>> absences_;     // when it was down
+  TreeSet<std::string> read_steps_;                  // labels
+  TreeMap<NodeId, std::vector<Span>> absences_;      // when it was down
   FlatMap<std::uint64_t, std::string_view> counts_;  // by metric
   std::vector<NodeSnapshot> row_;                    // the last that was taken
   WriteTally row_writes_;
@@ -113,13 +112,13 @@ class Recorder final : public RunObserver {
   Convergence convergence_;
   FewestCopies fewest_copies_;
   // A leader that replays its log after a restart applies these again.
-  std::set<std::tuple<LogIndex, NodeId, Incarnation>> removals_;
-  std::set<std::pair<Epoch, std::uint64_t>> maps_;  // with their fingerprints
-  std::set<Key> resurrected_;                       // read after their delete
+  TreeSet<std::tuple<LogIndex, NodeId, Incarnation>> removals_;
+  TreeSet<std::pair<Epoch, std::uint64_t>> maps_;  // with their fingerprints
+  TreeSet<Key> resurrected_;                       // read after their delete
   // Writes that a concurrent one replaced at some replica, or kept from it; and those that a rule
   // hides behind a concurrent one, wherever they are.
-  std::set<RequestId> overruled_;
-  std::set<RequestId> hidden_;
+  TreeSet<RequestId> overruled_;
+  TreeSet<RequestId> hidden_;
 };
 
 }  // namespace rejoin::sim

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <variant>
 
+#include "model/tree_map.hpp"
 #include "sim/system/value_source.hpp"
 
 namespace rejoin::sim {
@@ -136,7 +137,7 @@ void ReplicaTimes::claim(NodeId node, const Fact& fact) {
       !changes_process(fact))
     return;
   Claim& own = claims_[node];
-  std::set<PartitionId>& claimed = own.partitions;
+  TreeSet<PartitionId>& claimed = own.partitions;
   const std::size_t before = claimed.size();
   const auto set = [&](PartitionId partition, bool is_claimed) {
     const bool is_change =

@@ -12,9 +12,7 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <memory>
-#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -22,6 +20,7 @@
 #include "model/facts.hpp"
 #include "model/flat_map.hpp"
 #include "model/run_events.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/metrics/stale_copies.hpp"
 
 namespace rejoin::sim {
@@ -46,7 +45,7 @@ class ReplicaTimes {
   }
   // Spans that have gone into others.
   [[nodiscard]] std::uint64_t joined() const { return joined_; }
-  [[nodiscard]] std::map<Key, RunEvents::Store>& stores() { return stores_; }
+  [[nodiscard]] TreeMap<Key, RunEvents::Store>& stores() { return stores_; }
   [[nodiscard]] const auto& power_losses() const { return power_losses_; }
 
  private:
@@ -54,7 +53,7 @@ class ReplicaTimes {
   // That a node has repaired these partitions.
   struct Claim {
     enum class State : std::uint8_t { unproven, proven, outdated };
-    std::set<PartitionId> partitions;
+    TreeSet<PartitionId> partitions;
     State state = State::unproven;
     // Counts of the partitions that the node owns, as of that World::view.
     std::optional<std::uint64_t> view;
@@ -87,16 +86,16 @@ class ReplicaTimes {
   std::vector<std::vector<RunEvents::NodeSpan>> spans_;
   std::vector<std::size_t> join_at_;  // by node: how many spans are too many
   std::uint64_t joined_ = 0;
-  std::map<Key, RunEvents::Store> stores_;
+  TreeMap<Key, RunEvents::Store> stores_;
   FlatMap<RunEvents::Store*, std::string_view> store_of_;  // an index of `stores_`
   StaleCopies behind_;
   std::uint64_t view_ = 0;  // World::view, when all spans were last taken
-  std::map<NodeId, std::deque<Undurable>> undurable_;
-  std::map<NodeId, Claim> claims_;
+  TreeMap<NodeId, std::deque<Undurable>> undurable_;
+  TreeMap<NodeId, Claim> claims_;
   std::shared_ptr<const RunEvents::Contents> preloaded_;  // of every preloaded copy
   std::size_t histories_seen_ = 0;                        // of World::histories
-  std::map<NodeId, MonotonicTime> disk_changed_;          // by a node's last crash, wipe or restore
-  std::set<std::pair<NodeId, MonotonicTime>> power_losses_;
+  TreeMap<NodeId, MonotonicTime> disk_changed_;           // by a node's last crash, wipe or restore
+  TreeSet<std::pair<NodeId, MonotonicTime>> power_losses_;
 };
 
 }  // namespace rejoin::sim

@@ -1,8 +1,8 @@
 #include "sim/run/observers/resource_watch.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/kernel/resident.hpp"
 #include "sim/system/system.hpp"
 
@@ -31,7 +31,7 @@ Census take_census(const RunView& run) {
 }
 
 bool ResourceWatch::is_needed_by(const Schedule& schedule) {
-  return std::ranges::any_of(schedule.check, [](const std::string& name) {
+  return algo::any_of(schedule.check, [](const std::string& name) {
     const InvariantSpec* const spec = Invariants::find(name);
     return spec != nullptr && spec->traits.needs_resources;
   });
@@ -122,7 +122,7 @@ void ResourceWatch::begin_span() {
 
 bool ResourceWatch::is_busy() const {
   if (!open_operations_.empty() || !commands_.empty() || has_faults_()) return true;
-  return std::ranges::any_of(nodes_, [this](const auto& each) {
+  return algo::any_of(nodes_, [this](const auto& each) {
     const Resident* const resident = run_.kernel.resident(each.first);
     return resident != nullptr && resident->is_out_of_service();
   });

@@ -7,12 +7,11 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/resources/usage.hpp"
 #include "sim/run/causes/values/hop_recorder.hpp"
 #include "sim/system/observer.hpp"
@@ -66,11 +65,11 @@ class ResourceWatch final : public RunObserver, public ResourceEvidence {
   IdleSpan span_;
   MonotonicTime next_look_{};
   MonotonicTime last_request_{};
-  std::set<RequestId> open_operations_;
-  std::set<std::string_view> commands_;  // the labels of the steps that are running one
-  std::map<NodeId, std::size_t> down_;   // with their places in ResourceUsage::outages
-  std::map<Address, NodeId> nodes_;
-  std::map<NodeId, std::set<RequestId>> known_;  // the values that each process has had
+  TreeSet<RequestId> open_operations_;
+  TreeSet<std::string_view> commands_;  // the labels of the steps that are running one
+  TreeMap<NodeId, std::size_t> down_;   // with their places in ResourceUsage::outages
+  TreeMap<Address, NodeId> nodes_;
+  TreeMap<NodeId, TreeSet<RequestId>> known_;  // the values that each process has had
 };
 
 }  // namespace rejoin::sim

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/hash.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/observers/phase_tracker.hpp"
 #include "sim/system/running_system.hpp"
 #include "sim/system/system.hpp"
@@ -132,9 +133,9 @@ class FeatureObserver final : public RunObserver {
   const PhaseTracker& phases_;
   Sightings& out_;
   const Instruments* instruments_ = nullptr;
-  ProbeSet probes_;                                  // that were seen
-  std::map<NodeId, std::uint64_t> last_message_;     // a hash of its name and size
-  std::map<std::uint64_t, MonotonicTime> in_force_;  // until when, by the hash of a fault's name
+  ProbeSet probes_;                                 // that were seen
+  TreeMap<NodeId, std::uint64_t> last_message_;     // a hash of its name and size
+  TreeMap<std::uint64_t, MonotonicTime> in_force_;  // until when, by the hash of a fault's name
   std::vector<bool> seen_ = std::vector<bool>(kFeatureCount);
   std::array<std::uint64_t, std::variant_size_v<Fact>> facts_{};  // how many of each kind
 };

@@ -6,7 +6,6 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -15,6 +14,7 @@
 #include "model/fields.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -48,7 +48,7 @@ using NodePhases = std::uint32_t;
 struct PhaseStrikes {
   NodePhases entered = 0;  // by any node at any time
   // By fault, for each strike that touched something: the phases that its victims were in.
-  std::map<std::string, std::vector<NodePhases>> by_fault{};
+  TreeMap<std::string, std::vector<NodePhases>> by_fault{};
   friend bool operator==(const PhaseStrikes&, const PhaseStrikes&) = default;
   REJOIN_FIELDS(entered, by_fault)
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <deque>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -10,11 +12,11 @@ namespace rejoin::sim {
 namespace final_reads {
 namespace {
 
-std::set<std::string> retried_steps(const Schedule& schedule) {
-  const bool is_checked = std::ranges::any_of(schedule.check, [](const std::string& name) {
+TreeSet<std::string> retried_steps(const Schedule& schedule) {
+  const bool is_checked = algo::any_of(schedule.check, [](const std::string& name) {
     return Invariants::find(name)->traits.needs_final_reads;
   });
-  std::set<std::string> out;
+  TreeSet<std::string> out;
   if (!is_checked && (capabilities_of(schedule).reports_internals || !schedule.limits.promises))
     return out;
   for (const Step& step : schedule.timeline) {

@@ -9,10 +9,9 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 
+#include "model/tree_map.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
 namespace rejoin::sim {
@@ -40,8 +39,8 @@ class FinalReads {
   const Schedule& schedule_;
   const Kernel& kernel_;
   Timeline& timeline_;
-  std::set<std::string> steps_;  // whose reads are retried
-  std::map<Key, Operation> last_;
+  TreeSet<std::string> steps_;  // whose reads are retried
+  TreeMap<Key, Operation> last_;
   Operation invoked_;  // the current retry
   Operation ended_;
   bool is_open_ = false;

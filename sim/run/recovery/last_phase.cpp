@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -51,7 +52,7 @@ void LastPhase::begin(Duration extra) {
       resolve(schedule_.limits.core,
               {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = kDrawName});
   for (const auto& [node, past] : past_) {
-    const bool named = std::ranges::find(hosts, kernel_.address_of(node)) != hosts.end();
+    const bool named = algo::find(hosts, kernel_.address_of(node)) != hosts.end();
     if (named && !has_halted(node, HaltCode::departed)) core_.push_back(node);
   }
   (void)revive();
@@ -105,7 +106,7 @@ bool LastPhase::can_talk(NodeId a, NodeId b) const {
   if (!schedule_.limits.heal) return false;
   const auto has_twin = [this](NodeId node) {
     const std::vector<Address> twins = kernel_.twins_of(node);
-    return std::any_of(twins.begin(), twins.end(), [this](Address t) { return kernel_.is_up(t); });
+    return algo::any_of(twins, [this](Address t) { return kernel_.is_up(t); });
   };
   if (has_twin(a) || has_twin(b)) return false;  // who answers is anybody's guess
   const Address from = kernel_.address_of(a);
@@ -125,7 +126,7 @@ bool LastPhase::revive() {
                       past.tries >= (has_halted(node, HaltCode::corrupt) ? 2 : kTriesMax);
     if (!kernel_.start(host, {.wipe = wipe ? Wipe::all : Wipe::none})) continue;
     const std::string name = to_name(node) + (wipe ? " (on an empty disk)" : "");
-    if (std::ranges::count(started_, name) == 0) started_.push_back(name);
+    if (algo::count(started_, name) == 0) started_.push_back(name);
     any = true;
   }
   return any;

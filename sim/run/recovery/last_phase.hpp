@@ -16,11 +16,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/run/recovery/pending_work.hpp"
 #include "sim/run/recovery/recovery_progress.hpp"
 #include "sim/run/timeline/timeline.hpp"
@@ -84,7 +84,7 @@ class LastPhase final : public RunObserver {
   Timeline& timeline_;
   PendingWork work_;
   std::optional<RecoveryProgress> progress_;
-  std::map<NodeId, Past> past_;  // of the nodes that have ever started
+  TreeMap<NodeId, Past> past_;  // of the nodes that have ever started
   std::vector<NodeId> core_;
   std::vector<std::string> started_;  // for the row
   std::vector<std::string> pending_;  // at the last look

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/system.hpp"
 
 namespace rejoin::sim {
@@ -46,7 +48,7 @@ std::vector<std::string> PendingWork::at(MonotonicTime now, MonotonicTime deadli
   const NodeOptions& options = run_.schedule.node;
   const auto is_up = [&world](NodeId node) { return world.node(node).up; };
   const auto some_node = [&world](auto is_it) {
-    return std::ranges::any_of(world.nodes(), [&](const auto& each) {
+    return algo::any_of(world.nodes(), [&](const auto& each) {
       return each.second.up && !world.clusters().is_foreign(each.first) && is_it(each.second);
     });
   };
@@ -72,7 +74,7 @@ std::vector<std::string> PendingWork::at(MonotonicTime now, MonotonicTime deadli
   add("an election", can_elect && world.leader().is_none());
   add("a node's admission", can_elect && some_node([&](const ShadowNode& node) {
                               return !node.member && (options.membership.rejoin_when_removed ||
-                                                      std::ranges::count(core, node.node) != 0);
+                                                      algo::count(core, node.node) != 0);
                             }));
   add("a member's catch-up with the cluster's log", member_lags());
   add("a hint", is_hint_due());
@@ -90,8 +92,8 @@ bool PendingWork::is_unrepaired(NodeId node) const {
   const auto can_proceed = [&](PartitionId partition) {
     return !world.has_primaries() || run_.system->can_lead(world, partition);
   };
-  return std::ranges::any_of(world.node(node).repairing, can_proceed) ||
-         (repairs_.contains(node) && std::ranges::any_of(repairs_.at(node).failed, is_owned));
+  return algo::any_of(world.node(node).repairing, can_proceed) ||
+         (repairs_.contains(node) && algo::any_of(repairs_.at(node).failed, is_owned));
 }
 
 std::vector<PartitionId> PendingWork::diverged_partitions(NodeId node) const {
@@ -114,14 +116,14 @@ std::optional<MonotonicTime> PendingWork::next_pass() const {
 }
 
 bool PendingWork::any_copies_differ() const {
-  std::set<PartitionId> all;
+  TreeSet<PartitionId> all;
   for (std::uint32_t p = 0; p < run_.world.partition_count(); ++p) all.emplace(p);
   return copies_differ(all);
 }
 
 bool PendingWork::is_hint_due() const {
   const World& world = run_.world;
-  return std::ranges::any_of(world.durability().hints(), [&](const auto& entry) {
+  return algo::any_of(world.durability().hints(), [&](const auto& entry) {
     const Durability::Hint& hint = entry.first;
     const Operation* const write = world.find_write(hint.write);
     if (write == nullptr || !world.node(hint.holder).up) return false;
@@ -131,7 +133,7 @@ bool PendingWork::is_hint_due() const {
     const auto covers = [&](RequestId held) {
       return held == hint.write || world.older(hint.write, held);
     };
-    return std::ranges::any_of(world.live_owners(partition), [&](NodeId owner) {
+    return algo::any_of(world.live_owners(partition), [&](NodeId owner) {
       const ShadowRecord* const record = world.remembered(owner, write->key);
       return (has_moved || owner == hint.owner) &&
              (record == nullptr || !record->any_origin(covers)) &&
@@ -144,7 +146,7 @@ bool PendingWork::is_hint_due() const {
 bool PendingWork::member_lags() const {
   const World& world = run_.world;
   const NodeId leader = world.leader();
-  return !leader.is_none() && std::ranges::any_of(world.nodes(), [&](const auto& each) {
+  return !leader.is_none() && algo::any_of(world.nodes(), [&](const auto& each) {
     const auto& [id, node] = each;
     return node.up && node.member && node.applied < world.node(leader).applied &&
            aftermath_.reach(leader, id);
@@ -154,8 +156,8 @@ bool PendingWork::member_lags() const {
 // A pass visits a node's partitions in turn. One that has just given up on a peer has kept the next
 // pass from starting. Passes that have had time to visit every peer twice, and have changed
 // nothing, are not repairing the difference.
-std::set<PartitionId> PendingWork::compared_partitions(MonotonicTime now) const {
-  std::set<PartitionId> out;
+TreeSet<PartitionId> PendingWork::compared_partitions(MonotonicTime now) const {
+  TreeSet<PartitionId> out;
   for (const auto& [node, repairs] : repairs_) {
     const bool is_busy =
         !repairs.active.empty() || repairs.pass_failed > now - run_.schedule.limits.settle_quiet;
@@ -171,8 +173,8 @@ std::set<PartitionId> PendingWork::compared_partitions(MonotonicTime now) const 
   return out;
 }
 
-std::set<PartitionId> PendingWork::electing_partitions() const {
-  std::set<PartitionId> out;
+TreeSet<PartitionId> PendingWork::electing_partitions() const {
+  TreeSet<PartitionId> out;
   for (std::uint32_t p = 0; run_.world.has_primaries() && p < run_.world.partition_count(); ++p) {
     if (!run_.world.is_led(PartitionId(p)) && run_.system->can_lead(run_.world, PartitionId(p)))
       out.emplace(p);
@@ -181,22 +183,20 @@ std::set<PartitionId> PendingWork::electing_partitions() const {
 }
 
 // Followers that agree with each other may still differ from the leader that they have lost.
-bool PendingWork::copies_differ(const std::set<PartitionId>& partitions) const {
+bool PendingWork::copies_differ(const TreeSet<PartitionId>& partitions) const {
   const World& world = run_.world;
-  return !partitions.empty() &&
-         std::ranges::any_of(world.histories(), [&](const KeyHistory* history) {
-           if (!partitions.contains(history->partition)) return false;
-           const auto values_of = [&](NodeId owner) {
-             const ShadowRecord* const record = world.stored(owner, history->stored->key);
-             return record == nullptr || record->deleted ? std::vector<RequestId>()
-                                                         : record->origins();
-           };
-           const std::vector<NodeId> owners = world.live_owners(history->partition);
-           return std::ranges::any_of(owners, [&](NodeId owner) {
-             return !std::ranges::is_permutation(values_of(owner), values_of(owners.front())) ||
-                    (world.has_primaries() && world.copy_of(owner, *history) != Copy::current);
-           });
-         });
+  return !partitions.empty() && algo::any_of(world.histories(), [&](const KeyHistory* history) {
+    if (!partitions.contains(history->partition)) return false;
+    const auto values_of = [&](NodeId owner) {
+      const ShadowRecord* const record = world.stored(owner, history->stored->key);
+      return record == nullptr || record->deleted ? std::vector<RequestId>() : record->origins();
+    };
+    const std::vector<NodeId> owners = world.live_owners(history->partition);
+    return algo::any_of(owners, [&](NodeId owner) {
+      return !std::ranges::is_permutation(values_of(owner), values_of(owners.front())) ||
+             (world.has_primaries() && world.copy_of(owner, *history) != Copy::current);
+    });
+  });
 }
 
 }  // namespace rejoin::sim

@@ -4,12 +4,11 @@
 // pending, and neither is a periodic pass that has not begun.
 #pragma once
 
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/system/observer.hpp"
 
@@ -42,24 +41,24 @@ class PendingWork {
  private:
   // Of a node's current process.
   struct Repairs {
-    std::map<PartitionId, bool> active{};  // true: it is tried again if it fails
-    std::set<PartitionId> failed{};
-    std::set<PartitionId> diverged{};
+    TreeMap<PartitionId, bool> active{};  // true: it is tried again if it fails
+    TreeSet<PartitionId> failed{};
+    TreeSet<PartitionId> diverged{};
     std::optional<MonotonicTime> pass_failed{};
-    std::set<MonotonicTime> passes{};            // that are scheduled
-    std::map<PartitionId, std::size_t> in_vain;  // passes completed since `unchanged_since`
+    TreeSet<MonotonicTime> passes{};            // that are scheduled
+    TreeMap<PartitionId, std::size_t> in_vain;  // passes completed since `unchanged_since`
     MonotonicTime unchanged_since{};
   };
 
   [[nodiscard]] bool is_hint_due() const;
   [[nodiscard]] bool member_lags() const;
-  [[nodiscard]] bool copies_differ(const std::set<PartitionId>& partitions) const;
-  [[nodiscard]] std::set<PartitionId> compared_partitions(MonotonicTime now) const;
-  [[nodiscard]] std::set<PartitionId> electing_partitions() const;
+  [[nodiscard]] bool copies_differ(const TreeSet<PartitionId>& partitions) const;
+  [[nodiscard]] TreeSet<PartitionId> compared_partitions(MonotonicTime now) const;
+  [[nodiscard]] TreeSet<PartitionId> electing_partitions() const;
 
   const RunView& run_;
   const Aftermath& aftermath_;
-  std::map<NodeId, Repairs> repairs_;
+  TreeMap<NodeId, Repairs> repairs_;
 };
 
 }  // namespace rejoin::sim

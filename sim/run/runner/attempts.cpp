@@ -1,6 +1,7 @@
 #include "sim/run/runner/attempts.hpp"
 
 #include <algorithm>
+#include "model/algo.hpp"
 #include "model/run_events.hpp"
 #include "sim/run/causes/why.hpp"
 #include "sim/run/observers/coverage.hpp"
@@ -75,7 +76,7 @@ RunRecord repeat(System& system, RunOptions options, const Attempt& attempt) {
 }  // namespace attempts
 
 bool can_start_over(const RunOptions& options) {
-  return std::ranges::all_of(options.observers, &RunObserver::can_start_over);
+  return algo::all_of(options.observers, &RunObserver::can_start_over);
 }
 
 RunRecord run_in_attempts(System& system, const RunOptions& options, const Attempt& attempt) {

@@ -1,8 +1,8 @@
 #include "sim/run/runner/control.hpp"
 
-#include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/roles.hpp"
 #include "sim/invariants/codes.hpp"
@@ -44,7 +44,7 @@ std::optional<Diagnosis> refusal_of(const Schedule& control, LoadKind kind,
                                     const RunOptions& options) {
   const RunRecord result =
       run(control, {.expectations = false, .dispatch = options.dispatch, .verdict_only = true});
-  const auto found = std::ranges::find_if(result.diagnoses, [kind](const Diagnosis& each) {
+  const auto found = algo::find_if(result.diagnoses, [kind](const Diagnosis& each) {
     const std::string missing = each.code == "never-served" ? each.field("kind") : "";
     return missing == to_name(kind) || missing == (kind == LoadKind::lookup ? "reads" : "writes");
   });

@@ -1,11 +1,11 @@
 #include "sim/run/run.hpp"
 
-#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/listing.hpp"
 #include "model/unmet.hpp"
@@ -268,7 +268,7 @@ class Runner final : public KernelListener {
     const auto is_it = [this](const Violation& each) {
       return each.invariant == options_.ends_at_violation_of && !each.is_final;
     };
-    if (std::ranges::any_of(judges_.violations(), is_it)) loop_.abort();
+    if (algo::any_of(judges_.violations(), is_it)) loop_.abort();
   }
 
   End recover() {

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "sim/run/observers/resource_watch.hpp"
 #include "sim/run/timeline/probe_load.hpp"
@@ -33,8 +34,7 @@ std::optional<Action> light_load(const Schedule& schedule) {
   load.keep.reset();
   load.rate_per_hour = 0;
   load.background = false;
-  if (std::ranges::none_of(schedule.timeline, is_load) ||
-      !system_of(schedule)->complaints(step).empty())
+  if (algo::none_of(schedule.timeline, is_load) || !system_of(schedule)->complaints(step).empty())
     return std::nullopt;
   return step.action;
 }
@@ -61,7 +61,7 @@ Schedule schedule_of(const Schedule& schedule, const SoakPlan& plan) {
     return (inject != nullptr && inject->fault != "run") ||
            std::holds_alternative<action::End>(step.action);
   };
-  out.timeline.erase(std::ranges::find_if(out.timeline, is_fault), out.timeline.end());
+  out.timeline.erase(algo::find_if(out.timeline, is_fault), out.timeline.end());
   for (Step& step : out.timeline) {
     if (std::holds_alternative<trigger::When>(step.trigger))
       step.trigger = trigger::After{kFormingTime};

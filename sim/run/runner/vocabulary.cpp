@@ -1,7 +1,6 @@
 #include "sim/run/vocabulary.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/history/workload.hpp"
@@ -56,7 +55,7 @@ Vocabulary linked_vocabulary() {
       out.systems.push_back({std::string(kind.name), kind.params, std::string(kind.help)});
     }
   }
-  std::ranges::stable_sort(out.systems, {}, &Vocabulary::Plugin::name);
+  algo::stable_sort(out.systems, {}, &Vocabulary::Plugin::name);
   return out;
 }
 

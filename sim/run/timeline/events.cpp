@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/command_words.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
@@ -17,7 +18,7 @@ bool is_acknowledged_change(const Operation& operation) {
   if (operation.kind != OperationKind::transaction) return operation.result == ResultKind::ok;
   const history::Op op = history::op_of(operation);
   return op.outcome == history::Outcome::ok &&
-         std::ranges::any_of(op.micro_ops, [](const history::MicroOp& each) {
+         algo::any_of(op.micro_ops, [](const history::MicroOp& each) {
            return each.function != "read" && each.function != "r";
          });
 }
@@ -46,9 +47,9 @@ bool Events::holds(const Wait& wait, const trigger::When& when) const {
   if (when.what == What::committed_index) return committed_.value >= when.count;
   if (when.what != What::leader) return false;
   if (wait.awaits.empty()) {
-    return std::ranges::any_of(world_.nodes(), [](const auto& item) { return item.second.leader; });
+    return algo::any_of(world_.nodes(), [](const auto& item) { return item.second.leader; });
   }
-  return std::any_of(wait.awaits.begin(), wait.awaits.end(), [this](const Awaited& awaited) {
+  return algo::any_of(wait.awaits, [this](const Awaited& awaited) {
     return !awaited.node.is_none() && world_.leader() == awaited.node;
   });
 }
@@ -58,7 +59,7 @@ bool Events::matches(const Wait& wait, const trigger::When& when, const FactSour
   using What = trigger::When::What;
   const auto awaits = [&wait](NodeId node, bool twin) {
     if (wait.awaits.empty()) return !twin && !node.is_none();
-    return std::any_of(wait.awaits.begin(), wait.awaits.end(), [&](const Awaited& awaited) {
+    return algo::any_of(wait.awaits, [&](const Awaited& awaited) {
       return awaited.node == node && awaited.twin == twin;
     });
   };

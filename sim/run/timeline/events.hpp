@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string_view>
 #include <vector>
 
 #include "model/facts.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
 
@@ -45,9 +45,9 @@ class Events {
   const Schedule& schedule_;
   const Kernel& kernel_;
   const World& world_;
-  LogIndex committed_{};                      // of the cluster group, as far as any server knows
-  std::map<NodeId, std::uint32_t> software_;  // the version that each runs, or ran last
-  bool upgraded_ = false;                     // the fact under way is a start with another
+  LogIndex committed_{};                     // of the cluster group, as far as any server knows
+  TreeMap<NodeId, std::uint32_t> software_;  // the version that each runs, or ran last
+  bool upgraded_ = false;                    // the fact under way is a start with another
 };
 
 }  // namespace rejoin::sim

@@ -1,6 +1,7 @@
 // The parts of the timeline that read the replicas before they go on.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/roles.hpp"
 #include "sim/run/timeline/timeline.hpp"
@@ -59,8 +60,7 @@ void Timeline::stand_still(std::size_t step) {
 }
 
 bool Timeline::is_idle() const {
-  const auto under_way =
-      static_cast<std::size_t>(std::ranges::count(steps_, Phase::fired, &State::phase));
+  const auto under_way = static_cast<std::size_t>(algo::count(steps_, Phase::fired, &State::phase));
   return operations_open_ == 0 && awaited_ == 0 && under_way == standing_;
 }
 
@@ -110,7 +110,7 @@ bool Timeline::awaits_end_of_fault() const {
 }
 
 bool Timeline::awaits_exit(NodeId node) const {
-  return std::ranges::any_of(watching_, [&](std::size_t step) {
+  return algo::any_of(watching_, [&](std::size_t step) {
     const auto& when = std::get<trigger::When>(schedule_.timeline[step].trigger);
     const State& state = steps_[step];
     return when.what == trigger::When::What::halted && state.phase <= Phase::waiting &&

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/math.hpp"
@@ -116,7 +117,7 @@ MonotonicTime Load::begins(ClientId client, const Progress& before, MonotonicTim
 bool Load::keeps(ClientId client, std::uint64_t number) const {
   if (!workload_.keep) return true;
   const auto& keep = *workload_.keep;
-  return std::any_of(keep.begin(), keep.end(), [&](const action::Workload::Range& each) {
+  return algo::any_of(keep, [&](const action::Workload::Range& each) {
     return each.client == client && each.first <= number && number <= each.last;
   });
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/history/transport.hpp"
 
 namespace rejoin::sim {
@@ -41,7 +42,7 @@ std::optional<OperationRequest> ModelLoad::request(const std::string& label,
     const bool is_failing = progress.failures >= kFailuresMax;
     if ((is_failing && progress.failed_for >= patience_) || progress.done == kFinalOperationsMax)
       continue;
-    if (workload.via.is_none() && std::ranges::count(absent, nodes_[index % nodes]) != 0) continue;
+    if (workload.via.is_none() && algo::count(absent, nodes_[index % nodes]) != 0) continue;
     const std::vector<history::MicroOp> micro_ops = generator->next_final(turn, progress.done);
     if (micro_ops.empty()) continue;
     if (workload.via.is_none()) out.via = nodes_[index % nodes];

@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +13,7 @@
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/client/client.hpp"
 #include "sim/history/custom_mix.hpp"
 #include "sim/history/workload.hpp"
@@ -52,10 +52,10 @@ class ModelLoad {
 
   std::vector<NodeId> nodes_;
   Duration patience_{};
-  std::map<std::string, history::CustomMix> mixes_;  // by label
-  std::int64_t unique_ = 0;                          // the last unique input of any mix
-  std::map<std::string, std::unique_ptr<history::Generator>, std::less<>> generators_;
-  std::map<std::pair<std::string, ClientId>, FinalProgress> finals_;  // by label and client
+  TreeMap<std::string, history::CustomMix> mixes_;  // by label
+  std::int64_t unique_ = 0;                         // the last unique input of any mix
+  TreeMap<std::string, std::unique_ptr<history::Generator>> generators_;
+  TreeMap<std::pair<std::string, ClientId>, FinalProgress> finals_;  // by label and client
 };
 
 }  // namespace rejoin::sim

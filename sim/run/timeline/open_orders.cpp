@@ -1,8 +1,8 @@
 #include "sim/run/timeline/open_orders.hpp"
 
-#include <algorithm>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/operator.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -46,7 +46,7 @@ std::string obstacle_to_drain(NodeId leaving, const Scene& scene) {
     return node.member && !world.ledger().drains(node.node);
   };
   const auto staying = static_cast<std::size_t>(
-      std::ranges::count_if(world.nodes(), [&](const auto& each) { return stays(each.second); }));
+      algo::count_if(world.nodes(), [&](const auto& each) { return stays(each.second); }));
   const std::uint32_t replication = scene.schedule.node.partitioning.replication;
   if (2 * staying <= replication) {
     return "only " + count_text(staying, "member") + " would be left for " +

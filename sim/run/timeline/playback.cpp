@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/run/run.hpp"
 #include "sim/system/cluster.hpp"
 
@@ -47,7 +48,7 @@ void Playback::start_timeline_at(MonotonicTime time) {
   record_.setup_time = time.time_since_epoch();
   const auto is_down = [](const auto& each) { return each.second.starts != 0 && !each.second.up; };
   const bool is_ready =
-      starting_node(schedule_, kernel_).is_none() && std::ranges::none_of(world_.nodes(), is_down);
+      starting_node(schedule_, kernel_).is_none() && algo::none_of(world_.nodes(), is_down);
   record_.transitions.push_back(
       {.at = time,
        .completed = time,

@@ -1,10 +1,11 @@
 #include "sim/run/timeline/probe_load.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/system.hpp"
 
 namespace rejoin::sim {
@@ -21,8 +22,8 @@ constexpr Duration kStartMax = 2min;
 
 // The operations of the scenario's steps, apart from direct reads and settings.
 struct Usage {
-  std::set<OperationKind> kinds{};
-  std::set<NodeId> vias{};
+  TreeSet<OperationKind> kinds{};
+  TreeSet<NodeId> vias{};
   const action::Workload* model = nullptr;
 };
 
@@ -59,8 +60,7 @@ OperationKind change_of(const Schedule& schedule, const Usage& usage) {
 }  // namespace probe_load
 
 bool ProbeLoad::is_needed_by(const Schedule& schedule) {
-  return schedule.limits.promises &&
-         std::ranges::any_of(schedule.check, [](const std::string& name) {
+  return schedule.limits.promises && algo::any_of(schedule.check, [](const std::string& name) {
            const InvariantSpec* const spec = Invariants::find(name);
            return spec != nullptr && spec->traits.needs_probes;
          });
@@ -109,7 +109,7 @@ ProbeLoad::Outcome ProbeLoad::perform(std::uint64_t number, Duration pause) {
   if (load.model.empty()) {
     const bool reads = number % 2 == 1;
     action::Operate one{};
-    one.kind = std::ranges::find_if(load.mix, [reads](const auto& each) {
+    one.kind = algo::find_if(load.mix, [reads](const auto& each) {
                  return (each.first == OperationKind::read) == reads;
                })->first;
     one.keys = {Key(kProbeKeys.at((number + 1) / 2 % probe_load::kKeys))};

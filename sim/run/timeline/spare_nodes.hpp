@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "sim/invariants/world.hpp"
 
@@ -13,7 +14,7 @@ namespace rejoin::sim {
 [[nodiscard]] inline std::vector<NodeId> nodes_that_do_not_run(const ClusterOptions& cluster,
                                                                const World& world) {
   std::vector<NodeId> out = nodes_that(cluster, &Role::serves);
-  const auto running = std::erase_if(out, [&](NodeId node) { return world.node(node).up; });
+  const auto running = algo::erase_if(out, [&](NodeId node) { return world.node(node).up; });
   return running == 0 ? std::vector<NodeId>{} : out;
 }
 

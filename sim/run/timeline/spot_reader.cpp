@@ -1,6 +1,6 @@
 #include "sim/run/timeline/spot_reader.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
 
 namespace rejoin::sim {
 
@@ -18,7 +18,7 @@ void SpotReader::absorb(const FactSource& source, const Fact& fact) {
 }
 
 void SpotReader::add(Place place) {
-  if (!world_.histories().empty() && std::ranges::count(waiting_, place) == 0)
+  if (!world_.histories().empty() && algo::count(waiting_, place) == 0)
     waiting_.push_back(std::move(place));
 }
 

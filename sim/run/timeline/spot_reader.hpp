@@ -8,10 +8,10 @@
 
 #include <deque>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -42,7 +42,7 @@ class SpotReader {
   ClientId client_;
   const World& world_;
   std::deque<Place> waiting_;
-  std::set<std::pair<NodeId, RequestId>> collected_;
+  TreeSet<std::pair<NodeId, RequestId>> collected_;
 };
 
 }  // namespace rejoin::sim

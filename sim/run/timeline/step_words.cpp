@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/excerpt.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
@@ -19,7 +20,7 @@ std::vector<Key> distinct(std::vector<Key> keys) {
   const auto is_before = [](const Key& a, const Key& b) {
     return a.size() != b.size() ? a.size() < b.size() : a < b;
   };
-  if (!std::ranges::is_sorted(keys, is_before)) std::ranges::stable_sort(keys, is_before);
+  if (!std::ranges::is_sorted(keys, is_before)) algo::stable_sort(keys, is_before);
   keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
   return keys;
 }

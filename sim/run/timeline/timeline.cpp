@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/random.hpp"
@@ -24,7 +25,7 @@ bool needs_running_target(const Step& step) {
   if (inject == nullptr) return false;
   const FaultSpec& fault = *Faults::find(inject->fault);
   return fault.kind == FaultClass::member || fault.kind == FaultClass::operation ||
-         std::ranges::any_of(fault.claims, [](const Claim& claim) {
+         algo::any_of(fault.claims, [](const Claim& claim) {
            return claim.hold == Hold::stills || claim.hold == Hold::cycles;
          });
 }
@@ -357,7 +358,7 @@ std::vector<NodeId> Timeline::absent_nodes() const {
                         (cluster.founders == 0 || !has_setup_phase(cluster));
   if (asks_all && world_.system().reports_members) return {};
   std::vector<NodeId> out = nodes_that(cluster, &Role::serves);
-  std::erase_if(out, [&](NodeId node) {
+  algo::erase_if(out, [&](NodeId node) {
     return !kernel_.is_spare(kernel_.address_of(node)) ||
            (asks_all && world_.node(node).starts == 0);
   });
@@ -416,7 +417,7 @@ bool Timeline::is_out_for_good(NodeId node) const {
       !kernel_.is_up(host) || kernel_.is_cut(client, host) || kernel_.is_cut(host, client);
   for (const std::size_t step : in_force_) {
     const State& state = steps_[step];
-    if (state.lasts || std::ranges::count(state.injection.nodes, node) == 0) continue;
+    if (state.lasts || algo::count(state.injection.nodes, node) == 0) continue;
     const FaultTraits traits = traits_of(schedule_.timeline[step]);
     const bool is_pause = !traits.ended_by_heal && !traits.ended_by_start;
     if (traits.is_outage && (is_unreachable || is_pause)) return true;

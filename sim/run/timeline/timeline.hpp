@@ -26,15 +26,14 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "model/facts.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
@@ -112,7 +111,7 @@ class Timeline final : public Agenda {
 
  private:
   enum class Phase : std::uint8_t { unreached, waiting, scheduled, fired, completed, dismissed };
-  using TimedSteps = std::set<std::pair<MonotonicTime, std::size_t>>;
+  using TimedSteps = TreeSet<std::pair<MonotonicTime, std::size_t>>;
   struct Act {
     std::function<void()> run{};
     bool awaited = false;
@@ -141,7 +140,7 @@ class Timeline final : public Agenda {
     std::size_t acts_planned = 0;
     MonotonicTime last_invoked{};  // of its operations that have ended
     // For each node that its order is about: obstacle_to_order, when the order was given.
-    std::map<NodeId, std::optional<std::string>> obstacles{};
+    TreeMap<NodeId, std::optional<std::string>> obstacles{};
   };
 
   void reach(std::size_t step);
@@ -193,12 +192,12 @@ class Timeline final : public Agenda {
   Workload workload_;
   std::vector<State> steps_;
   // These three index `steps_`, so that no step has to look at all others.
-  TimedSteps scheduled_;            // by State::due
-  TimedSteps lasting_;              // by State::expires
-  std::set<std::size_t> in_force_;  // Their injections have an `end`.
+  TimedSteps scheduled_;               // by State::due
+  TimedSteps lasting_;                 // by State::expires
+  TreeSet<std::size_t> in_force_;      // Their injections have an `end`.
   std::vector<std::size_t> watching_;  // steps that wait for a fact, or did at the last; ascending
   std::vector<Watcher> watchers_;
-  std::map<std::string, std::size_t> by_label_;
+  TreeMap<std::string, std::size_t> by_label_;
   Duration setup_time_{};     // and all standstills so far
   std::size_t standing_ = 0;  // steps that wait for the replicas
   std::vector<std::pair<MonotonicTime, MonotonicTime>> standstills_;

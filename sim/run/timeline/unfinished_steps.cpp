@@ -1,13 +1,14 @@
 // The parts of the timeline that report which faults are in force and which steps are still open.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/run/timeline/open_orders.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
 namespace rejoin::sim {
 
 bool Timeline::has_faults() const {
-  return std::ranges::any_of(in_force_, [this](std::size_t step) {
+  return algo::any_of(in_force_, [this](std::size_t step) {
     return !traits_of(schedule_.timeline[step]).ended_by_start;
   });
 }

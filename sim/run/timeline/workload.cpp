@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/tree_map.hpp"
+
 namespace rejoin::sim {
 
 namespace {
@@ -22,10 +24,10 @@ void pad_value(Value& name, std::uint64_t bytes, const Preload& preload) {
 
 }  // namespace
 
-std::map<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& step,
-                                                                  const action::Operate& operate,
-                                                                  const Preload& preload) {
-  std::map<ClientId, std::vector<OperationRequest>> out;
+TreeMap<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& step,
+                                                                 const action::Operate& operate,
+                                                                 const Preload& preload) {
+  TreeMap<ClientId, std::vector<OperationRequest>> out;
   std::size_t i = 0;
   const auto add = [&](const Key& key, const Value& value) {
     const ClientId turn(static_cast<std::uint32_t>(i++ % operate.clients) + 1);

@@ -10,13 +10,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/client/client.hpp"
 #include "sim/run/timeline/model_load.hpp"
 #include "sim/run/timeline/zipf.hpp"
@@ -72,7 +72,7 @@ class Load {
   std::uint64_t label_;  // hashed
   const KeySample* sample_;
   std::optional<Zipf> zipf_;
-  std::map<ClientId, Progress> clients_;
+  TreeMap<ClientId, Progress> clients_;
 };
 
 // What there is to leave out of the step: every operation that is kept. Where only the run knows
@@ -101,7 +101,7 @@ class Workload {
         models_(nodes) {}
 
   // For each client what it is to do for that step, which fires now.
-  [[nodiscard]] std::map<ClientId, std::vector<OperationRequest>> begin(
+  [[nodiscard]] TreeMap<ClientId, std::vector<OperationRequest>> begin(
       const Step& step, const action::Operate& operate, const Preload& preload = {});
   // What the client is to do now, as the operation of that number. None: it has finished a final
   // step. `absent`: the nodes that have not joined yet.
@@ -123,8 +123,8 @@ class Workload {
   const std::vector<NodeId> nodes_;
   const bool takes_levels_;
   ModelLoad models_;
-  std::map<ClientId, std::uint64_t> last_n_;
-  std::map<ClientId, NodeId> sticky_nodes_;
+  TreeMap<ClientId, std::uint64_t> last_n_;
+  TreeMap<ClientId, NodeId> sticky_nodes_;
 };
 
 }  // namespace rejoin::sim

@@ -1,12 +1,12 @@
 #include "sim/run/validate/check.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/run.hpp"
@@ -86,13 +86,13 @@ class Checker {
 
   // Complete, nothing else, and of the types that are declared (which defaults show).
   void check_invariant(const std::string& name, const Params& params) {
-    if (std::ranges::count(schedule_.check, name) == 0) {
+    if (algo::count(schedule_.check, name) == 0) {
       return complain("parameters of " + name + ", which is not checked");
     }
     const InvariantSpec* spec = Invariants::find(name);
     if (spec == nullptr) return;  // told above
     const Params defaults = default_params(spec->params);
-    std::set<std::string> declared;
+    TreeSet<std::string> declared;
     for (const ParamSpec& param : spec->params) declared.insert(normal_name(param.name));
     for (const std::string& called : declared) {
       const auto given = params.all().find(called);
@@ -243,7 +243,7 @@ class Checker {
       if (backup == nullptr || times.in_order(times.of(restore), times.of(s))) continue;
       if (name != "latest" && normal_name(name) != normal_name(schedule_.timeline[s].label))
         continue;
-      if (std::ranges::any_of(backup->params.get<Selectors>("target"), may_be_host)) return true;
+      if (algo::any_of(backup->params.get<Selectors>("target"), may_be_host)) return true;
     }
     return false;
   }
@@ -299,7 +299,7 @@ class Checker {
 
   const Schedule& schedule_;
   const std::unique_ptr<System> system_;
-  std::map<std::string, std::size_t> by_label_;
+  TreeMap<std::string, std::size_t> by_label_;
   std::vector<Complaint> out_;
 };
 

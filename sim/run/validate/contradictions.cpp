@@ -2,15 +2,15 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/validate/step_times.hpp"
 #include "sim/system/cluster.hpp"
@@ -77,7 +77,7 @@ constexpr std::array<Meeting, 26> kMeetings = {{
 }};
 
 const Meeting& meeting(In in, Hold strikes) {
-  const auto found = std::ranges::find_if(
+  const auto found = algo::find_if(
       kMeetings, [&](const Meeting& each) { return each.in == in && each.strikes == strikes; });
   CHECK_THAT(found != kMeetings.end());
   return *found;
@@ -89,8 +89,8 @@ struct Reach {
   bool nodes = false;    // all of them
   bool clients = false;  // all of them
   bool roving = false;   // and some whom only the run knows
-  std::set<Address> some{};
-  std::vector<const std::set<Address>*> sites{};  // who is in them
+  TreeSet<Address> some{};
+  std::vector<const TreeSet<Address>*> sites{};  // who is in them
 };
 
 // What is left unchecked beyond this, the run tells: a step that touches nothing.
@@ -213,7 +213,7 @@ class Finder {
   }
 
   // In the site and in all that lies in it.
-  const std::set<Address>& nodes_in(const std::string& site) {
+  const TreeSet<Address>& nodes_in(const std::string& site) {
     const auto [at, is_new] = sites_.try_emplace(site);
     if (!is_new) return at->second;
     for (const NodeId node : nodes_in_site(schedule_, site)) at->second.emplace(node.value);
@@ -225,8 +225,8 @@ class Finder {
   }
 
   // Those that some step treats differently from others, and one of each kind of the others.
-  [[nodiscard]] std::set<Address> hosts_apart() const {
-    std::set<Address> out;
+  [[nodiscard]] TreeSet<Address> hosts_apart() const {
+    TreeSet<Address> out;
     std::uint32_t apart = 1;
     for (const auto& [site, hosts] : sites_) out.insert(hosts.begin(), hosts.end());
     for (const Stated& each : stated_) {
@@ -253,8 +253,8 @@ class Finder {
 
   [[nodiscard]] bool strikes(const Reach& reach, Address host) const {
     return reach.some.contains(host) || (is_node(host) ? reach.nodes : reach.clients) ||
-           std::any_of(reach.sites.begin(), reach.sites.end(),
-                       [&](const std::set<Address>* site) { return site->contains(host); });
+           algo::any_of(reach.sites,
+                        [&](const TreeSet<Address>* site) { return site->contains(host); });
   }
 
   // When the step strikes this host: an upgrade goes from one to the next. A moved node has another
@@ -263,8 +263,8 @@ class Finder {
     const StepTime begins = times_.of(stated.step);
     if (!stated.fault->traits.is_rolling) return begins;
     const Reach& reach = stated.reach;
-    std::set<Address> before = reach.some;
-    for (const std::set<Address>* site : reach.sites) before.insert(site->begin(), site->end());
+    TreeSet<Address> before = reach.some;
+    for (const TreeSet<Address>* site : reach.sites) before.insert(site->begin(), site->end());
     before.erase(before.lower_bound(host), before.end());
     const std::size_t rank = reach.nodes ? host.value - 1 : before.size();
     if (reach.roving || moves_ || !strikes(reach, host)) {
@@ -286,7 +286,7 @@ class Finder {
   }
 
   void judge(Address host) {
-    std::map<std::string, std::vector<Held>> things;
+    TreeMap<std::string, std::vector<Held>> things;
     starts_.clear();
     if (is_node(host) && host.value > founder_count(schedule_)) {
       things["process"].push_back({.hold = Hold::kills});
@@ -301,9 +301,9 @@ class Finder {
       if (!hit || std::get<action::Inject>(step.action).may_miss) continue;
       things[stated.thing].push_back(held_by(stated, at));
     }
-    std::stable_sort(starts_.begin(), starts_.end(), earlier);
+    algo::stable_sort(starts_, earlier);
     for (auto& [thing, all] : things) {
-      std::ranges::stable_sort(all, earlier, &Held::from);
+      algo::stable_sort(all, earlier, &Held::from);
       for (Held& each : all) each.over_by = over_by(each);
       judge(host, thing, all);
     }
@@ -341,7 +341,7 @@ class Finder {
     for (std::size_t s = 0; s < all.size(); ++s) {
       const Held& second = all[s];
       if (s == 0 || all[s - 1].from.origin != second.from.origin) open.clear();
-      std::erase_if(open, [&](const Held* first) {
+      algo::erase_if(open, [&](const Held* first) {
         ++looks_;
         return first->over_by < second.from.since;
       });
@@ -395,8 +395,7 @@ class Finder {
       return end.step == second.step || times_.in_order(second.from, end) ||
              (first.step != kNoStep && times_.in_order(end, first.from));
     };
-    return std::all_of(first.ends.begin(), first.ends.end(), is_later) &&
-           (!dies || std::all_of(starts_.begin(), starts_.end(), is_later));
+    return algo::all_of(first.ends, is_later) && (!dies || algo::all_of(starts_, is_later));
   }
   [[nodiscard]] bool goes_on(const Held& held) const {
     return held.ends.empty() && (held.hold != Hold::kills || starts_.empty());
@@ -476,12 +475,12 @@ class Finder {
   const Schedule& schedule_;
   StepTimes times_;
   std::vector<Stated> stated_;
-  std::map<std::string, std::vector<StepTime>> ends_;  // of the fault with that label
-  std::map<std::string, std::set<Address>> sites_;
+  TreeMap<std::string, std::vector<StepTime>> ends_;  // of the fault with that label
+  TreeMap<std::string, TreeSet<Address>> sites_;
   bool moves_ = false;
   std::vector<StepTime> starts_;  // what starts the process of the host that is judged, or may
   std::size_t looks_ = 0;
-  std::map<std::size_t, Complaint> found_;
+  TreeMap<std::size_t, Complaint> found_;
 };
 
 }  // namespace

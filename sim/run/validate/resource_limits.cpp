@@ -1,16 +1,16 @@
 #include "sim/run/validate/resource_limits.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/invariants/resources/usage.hpp"
 
 namespace rejoin::sim {
 
 std::vector<Complaint> resource_limit_problems(const Schedule& schedule, const System& system) {
   const std::string name = kResourcesAreBounded;
-  if (std::ranges::count(schedule.check, name) == 0) return {};
+  if (algo::count(schedule.check, name) == 0) return {};
   const auto complaint = [](std::string what, std::string allowed) {
     return std::vector<Complaint>{
         {.where = {}, .what = std::move(what), .allowed = std::move(allowed)}};

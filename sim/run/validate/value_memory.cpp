@@ -1,10 +1,10 @@
 #include "sim/run/validate/value_memory.hpp"
 
 #include <algorithm>
-#include <map>
 #include <variant>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/run/timeline/workload.hpp"
 #include "sim/system/long_run.hpp"
 
@@ -37,7 +37,7 @@ class ValueSizes {
   std::uint64_t written_bytes = 0;
 
  private:
-  std::map<Key, std::uint64_t> stored_;
+  TreeMap<Key, std::uint64_t> stored_;
   std::uint64_t live_bytes_ = 0;
 };
 

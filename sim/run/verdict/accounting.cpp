@@ -1,11 +1,11 @@
 #include "sim/run/verdict/accounting.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/verdict/verdict.hpp"
 
@@ -21,8 +21,7 @@ bool is_outage_or_partition(const FaultSpec& fault, const FaultTraits& traits) {
   if (traits.heals || traits.only_notifies) return false;
   // Only a fault that stops a process stays in force when the others are healed.
   return traits.is_outage || traits.ended_by_heal || traits.stops_later ||
-         (fault.ends && fault.stays) ||
-         std::ranges::count(fault.claims, Hold::cycles, &Claim::hold) != 0;
+         (fault.ends && fault.stays) || algo::count(fault.claims, Hold::cycles, &Claim::hold) != 0;
 }
 
 Omission guarantees_off() {
@@ -57,15 +56,15 @@ class Accountant {
 
  private:
   [[nodiscard]] bool may_be_vacuous(const std::string& name) const {
-    return schedule_.expect.nothing || std::ranges::count(schedule_.expect.vacuous, name) != 0;
+    return schedule_.expect.nothing || algo::count(schedule_.expect.vacuous, name) != 0;
   }
 
   // The file may accept the gap under the name of the fault, or of a group that includes it.
   [[nodiscard]] bool may_be_vacuous(const TestRequest& fault) const {
     if (may_be_vacuous(fault.name) || may_be_vacuous(fault.fault)) return true;
     return !fault.is_named && !schedule_.expect.vacuous.empty() &&
-           std::ranges::any_of(schedule_.requests, [&](const TestRequest& group) {
-             return may_be_vacuous(group.name) && std::ranges::count(group.parts, fault.name) != 0;
+           algo::any_of(schedule_.requests, [&](const TestRequest& group) {
+             return may_be_vacuous(group.name) && algo::count(group.parts, fault.name) != 0;
            });
   }
 
@@ -90,7 +89,7 @@ class Accountant {
       return ledger_.find(RequestKind::fault, name) != nullptr;
     };
     // A file that switches off all of the faults no longer asks for them.
-    const bool is_wanted = group.parts.empty() || std::ranges::any_of(group.parts, is_left);
+    const bool is_wanted = group.parts.empty() || algo::any_of(group.parts, is_left);
     RequestOutcome& outcome = ledger_.count(group, result_of_group(group));
     outcome.is_named = is_wanted;
     outcome.is_optional = may_be_vacuous(group.name);
@@ -221,8 +220,8 @@ class Accountant {
 
   const Schedule& schedule_;
   const RunRecord* record_;
-  std::map<std::string_view, const FaultRecord*> fired_;  // by label
-  std::set<std::string_view> generated_;  // the labels of steps that belong to another request
+  TreeMap<std::string_view, const FaultRecord*> fired_;  // by label
+  TreeSet<std::string_view> generated_;  // the labels of steps that belong to another request
   bool has_generated_steps_ = false;
   RequestLedger ledger_;
 };

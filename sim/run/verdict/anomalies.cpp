@@ -1,7 +1,6 @@
 #include "sim/run/verdict/anomalies.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "sim/invariants/deletes.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -59,12 +58,12 @@ void Anomalies::leave_fenced_writes_undecided(RunRecord& record,
                                               const VerdictScope::Gap& why) const {
   const auto is_fenced = [](const auto& each) { return !each.second.fenced.empty(); };
   if (!record.scope.uncovered.contains("unavailable_writes") ||
-      std::ranges::none_of(world_.nodes(), is_fenced))
+      algo::none_of(world_.nodes(), is_fenced))
     return;
   for (const auto& [name, checks] : record.judged) {
     const InvariantSpec* const spec = Invariants::find(name);
     if (spec != nullptr && spec->traits.finds_lost_writes &&
-        std::ranges::count(record.violations, name, &Violation::invariant) == 0)
+        algo::count(record.violations, name, &Violation::invariant) == 0)
       record.scope.undecided.try_emplace(name, why);
   }
 }
@@ -73,9 +72,7 @@ void Anomalies::add_to(RunRecord& record, const WriteTally& writes) const {
   const auto add = [&record](const char* name, std::uint64_t count) {
     if (count != 0) record.scope.uncovered[name].count = count;
   };
-  const auto is_reported = [&record](auto is_it) {
-    return std::ranges::any_of(record.violations, is_it);
-  };
+  const auto is_reported = [&record](auto is_it) { return algo::any_of(record.violations, is_it); };
   if (!is_reported([](const Violation& each) {
         const InvariantSpec* const spec = Invariants::find(each.invariant);
         return spec != nullptr && spec->traits.finds_lost_writes;

@@ -2,10 +2,9 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/reads/copies.hpp"
 #include "sim/system/observer.hpp"
 
@@ -33,9 +32,9 @@ class Anomalies final : public RunObserver {
   const World& world_;
   std::uint64_t stale_reads_ = 0;
   std::uint64_t non_owner_reads_ = 0;
-  std::set<Key> resurrected_;
-  std::set<Key> unanswered_;                               // their last read
-  std::map<Key, std::map<NodeId, Operation>> last_reads_;  // if the stores are not shown
+  TreeSet<Key> resurrected_;
+  TreeSet<Key> unanswered_;                              // their last read
+  TreeMap<Key, TreeMap<NodeId, Operation>> last_reads_;  // if the stores are not shown
 };
 
 }  // namespace rejoin::sim

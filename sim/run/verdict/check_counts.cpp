@@ -1,7 +1,6 @@
 #include "sim/run/verdict/check_counts.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
@@ -20,7 +19,7 @@ void note_internal_checks(const Schedule& schedule, RunRecord& record) {
   const std::vector<std::string> required = required_invariants(schedule);
   for (const auto& [name, checks] : record.judged) {
     const InvariantSpec* const spec = Invariants::find(name);
-    if (spec != nullptr && !spec->traits.is_main && std::ranges::count(required, name) == 0)
+    if (spec != nullptr && !spec->traits.is_main && algo::count(required, name) == 0)
       record.scope.internal[name] = 1;
   }
 }
@@ -37,10 +36,9 @@ void note_unchecked_properties(const World& world, RunRecord& record) {
     if (is_durability ? record.judged.contains("linearizable") : world.copies_wanted() < 2)
       continue;
     const bool is_checked = scope.checked.contains(name) && scope.checked.at(name) != 0;
-    const bool is_weakened =
-        scope.withdrawn.contains(name) ||
-        (!is_durability &&
-         std::ranges::count(record.diagnoses, "copies-only-counted", &Diagnosis::code) != 0);
+    const bool is_weakened = scope.withdrawn.contains(name) ||
+                             (!is_durability && algo::count(record.diagnoses, "copies-only-counted",
+                                                            &Diagnosis::code) != 0);
     if ((is_checked && !is_weakened) || scope.undecided.contains(name)) continue;
     scope.unchecked[is_durability ? "durability" : "convergence"] = {
         is_checked ? "in-part" : "not-at-all", name};
@@ -55,8 +53,9 @@ FactSet CheckCounts::interests() const {
 
 void CheckCounts::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   if (const auto* const ended = std::get_if<fact::FaultEnded>(&fact)) {
-    std::erase_if(idle_faults_,
-                  [&](std::size_t step) { return schedule_.timeline[step].label == ended->label; });
+    algo::erase_if(idle_faults_, [&](std::size_t step) {
+      return schedule_.timeline[step].label == ended->label;
+    });
   } else if (is_any<fact::PassScheduled>(fact)) {
     on_pass_scheduled(at, source);
   } else if (!source.twin) {
@@ -72,7 +71,7 @@ void CheckCounts::on_injected(const Step& step, const std::string& /*says*/,
 
 void CheckCounts::look_for_effect(const Timeline& timeline) {
   const auto has_effect = [&timeline](std::size_t step) { return timeline.done_by(step) != 0; };
-  if (std::ranges::none_of(idle_faults_, has_effect)) return;
+  if (algo::none_of(idle_faults_, has_effect)) return;
   checks_before_fault_ = judges_.judged();
   idle_faults_.clear();
 }

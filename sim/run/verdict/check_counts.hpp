@@ -6,10 +6,10 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/judges.hpp"
 #include "sim/run/timeline/timeline.hpp"
 #include "sim/system/observer.hpp"
@@ -40,8 +40,8 @@ class CheckCounts final : public RunObserver {
   const Schedule& schedule_;
   const Judges& judges_;
   std::vector<std::size_t> idle_faults_;  // steps in force, until any of them has had an effect
-  std::optional<std::map<std::string, std::uint64_t>> checks_before_fault_;
-  std::map<NodeId, MonotonicTime> first_scheduled_;  // by the node's current process
+  std::optional<TreeMap<std::string, std::uint64_t>> checks_before_fault_;
+  TreeMap<NodeId, MonotonicTime> first_scheduled_;  // by the node's current process
   bool is_periodic_ = false;
   bool has_run_pass_ = false;
 };

@@ -1,8 +1,8 @@
 #include "sim/run/verdict/check_results.hpp"
 
-#include <algorithm>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "sim/run/verdict/verdict.hpp"
 #include "sim/system/running_system.hpp"
@@ -13,8 +13,8 @@ namespace {
 
 void omit_implicit_checks(const Schedule& schedule, RunRecord& record) {
   for (const InvariantSpec& spec : Invariants::all()) {
-    if (!spec.traits.is_implicit || std::ranges::count(schedule.check, spec.name) != 0 ||
-        std::ranges::count(record.violations, spec.name, &Violation::invariant) != 0)
+    if (!spec.traits.is_implicit || algo::count(schedule.check, spec.name) != 0 ||
+        algo::count(record.violations, spec.name, &Violation::invariant) != 0)
       continue;
     record.judged.erase(std::string(spec.name));
     record.unjudged.erase(std::string(spec.name));
@@ -30,7 +30,7 @@ void omit_unused_assertions(const Schedule& schedule, const RunningSystem& syste
     record.judged[name] = audit->assertions;
     record.unjudged.erase(name);
   }
-  if (std::ranges::count(schedule.check, name) != 0 || record.judged[name] != 0) return;
+  if (algo::count(schedule.check, name) != 0 || record.judged[name] != 0) return;
   record.judged.erase(name);
   record.unjudged.erase(name);
 }
@@ -44,8 +44,8 @@ void record_violations(const Judges& judges, RunRecord& record) {
 }
 
 void order_violations(RunRecord& record) {
-  if (std::ranges::count(record.violations, "programs-behave", &Violation::invariant) != 0) {
-    std::ranges::stable_sort(record.violations, {}, &Violation::at);
+  if (algo::count(record.violations, "programs-behave", &Violation::invariant) != 0) {
+    algo::stable_sort(record.violations, {}, &Violation::at);
   }
 }
 

@@ -1,10 +1,9 @@
 #include "sim/run/verdict/effects.hpp"
 
-#include <algorithm>
-#include <map>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -26,13 +25,13 @@ std::string reason_of_gap(const Diagnosis& gap) {
 
 bool accepts_gap(const Expectation& expect, const Diagnosis& gap) {
   if (expect.nothing && gap.fields.contains("fault")) return true;
-  return std::ranges::any_of(expect.vacuous, [&gap](const std::string& name) {
+  return algo::any_of(expect.vacuous, [&gap](const std::string& name) {
     return name == gap.code || name == gap.field("fault") || name == gap.field("invariant");
   });
 }
 
 void apply_input_errors(RunRecord& record) {
-  const auto found = std::ranges::find_if(record.diagnoses, [](const Diagnosis& each) {
+  const auto found = algo::find_if(record.diagnoses, [](const Diagnosis& each) {
     return effect_of(each.code) == Effect::input_error;
   });
   if (found == record.diagnoses.end()) return;
@@ -46,7 +45,7 @@ void apply_input_errors(RunRecord& record) {
 
 std::vector<std::string> apply_gaps(const Expectation& expect, RunRecord& record) {
   std::vector<std::string> out;
-  std::map<std::string, std::vector<std::string>> steps;  // by reason
+  TreeMap<std::string, std::vector<std::string>> steps;  // by reason
   for (const Diagnosis& each : record.diagnoses) {
     const Effect effect = effect_of(each.code);
     if (!is_gap(effect) || accepts_gap(expect, each)) continue;

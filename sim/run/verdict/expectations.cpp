@@ -1,13 +1,13 @@
 #include "sim/run/verdict/expectations.hpp"
 
-#include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/listing.hpp"
 #include "model/records/metrics.hpp"
 #include "model/text/amounts.hpp"
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/evidence.hpp"
 
@@ -27,7 +27,7 @@ std::string readable_quantity(const std::string& name, std::int64_t value) {
 
 // Counts only grow, but the state of the stores can still improve.
 bool may_reach(const std::string& metric, std::optional<std::int64_t> value, std::int64_t limit) {
-  const auto spec = std::ranges::find(metric_specs(), metric, &MetricSpec::name);
+  const auto spec = algo::find(metric_specs(), metric, &MetricSpec::name);
   return value < limit || (spec != metric_specs().end() && spec->of == MetricOf::stores);
 }
 
@@ -82,9 +82,9 @@ void check_steps(const Schedule& schedule, End end, RunRecord& record) {
 
 // `violates` is an exact set: what was expected and stayed away is a miss too.
 void check_violations(const Schedule& schedule, RunRecord& record) {
-  const std::set<std::string> expected(schedule.expect.violates.begin(),
-                                       schedule.expect.violates.end());
-  std::set<std::string> seen;
+  const TreeSet<std::string> expected(schedule.expect.violates.begin(),
+                                      schedule.expect.violates.end());
+  TreeSet<std::string> seen;
   for (Violation& violation : record.violations) {
     violation.expected = expected.contains(violation.invariant);
     seen.insert(violation.invariant);
@@ -165,7 +165,7 @@ void note_unfinished_steps(RunRecord& record) {
 std::vector<std::string> reasons_for_vacuity(const Schedule& schedule, const RunRecord& record) {
   std::vector<std::string> out;
   const auto allowed = [&](const std::string& name) {
-    return std::ranges::count(schedule.expect.vacuous, name) != 0;
+    return algo::count(schedule.expect.vacuous, name) != 0;
   };
   for (const std::string& name : required_invariants(schedule)) {
     if (!schedule.limits.promises && Invariants::find(name)->liveness) continue;  // not asked for

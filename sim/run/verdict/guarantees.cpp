@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/deletes.hpp"
 #include "sim/run/verdict/verdict.hpp"
 
@@ -17,8 +19,8 @@ const Promise* broken_promise(const std::vector<Promise>& promises, const std::s
   const auto is_kept = [&](const Promise& each) {
     return each.invariant == invariant && each.unmet.empty();
   };
-  const auto first = std::ranges::find(promises, invariant, &Promise::invariant);
-  return first == promises.end() || std::ranges::any_of(promises, is_kept) ? nullptr : &*first;
+  const auto first = algo::find(promises, invariant, &Promise::invariant);
+  return first == promises.end() || algo::any_of(promises, is_kept) ? nullptr : &*first;
 }
 
 bool is_before(const FactTime& a, const FactTime& b) {
@@ -29,9 +31,9 @@ Damage damage_of(const Episode& episode, const FactTime& until) {
   Damage damage;
   using Harm = Setback::Kind;
   const auto count = [&](std::initializer_list<Harm> kinds) {
-    std::set<NodeId> nodes;
+    TreeSet<NodeId> nodes;
     for (const Setback& each : episode.setbacks) {
-      if (is_before(each.when, until) && std::ranges::count(kinds, each.kind) != 0)
+      if (is_before(each.when, until) && algo::count(kinds, each.kind) != 0)
         nodes.insert(each.node);
     }
     return static_cast<std::uint32_t>(nodes.size());
@@ -96,7 +98,7 @@ const std::vector<Promise>& GuaranteeScope::promises(const Damage& damage) {
 
 Ruling GuaranteeScope::rule(const std::string& invariant, Subject subject,
                             const std::string& premise, const Operation* read) {
-  if (std::ranges::count(promises({}), invariant, &Promise::invariant) == 0) return {};
+  if (algo::count(promises({}), invariant, &Promise::invariant) == 0) return {};
   if (const Operation* const write =
           subject.write ? run_.world.find_write(*subject.write) : nullptr) {
     subject.key = write->key;
@@ -167,7 +169,7 @@ Damage GuaranteeScope::clock_damage(const Subject& subject, MonotonicTime until)
     return subject.write.value_or(write.id) == write.id &&
            may_be_misordered(*history, write, until);
   };
-  out.clocks_agree = std::ranges::none_of(history->writes, is_misordered);
+  out.clocks_agree = algo::none_of(history->writes, is_misordered);
   return out;
 }
 
@@ -225,7 +227,7 @@ bool GuaranteeScope::applies_anywhere(const std::string& invariant) {
 
 void GuaranteeScope::add_to(RunRecord& record) {
   const auto is_violated = [&record](const std::string& name) {
-    return std::ranges::count(record.violations, name, &Violation::invariant) != 0;
+    return algo::count(record.violations, name, &Violation::invariant) != 0;
   };
   if (!run_.schedule.limits.promises) {
     const VerdictScope::Gap gap{"guarantees-off",
@@ -238,7 +240,7 @@ void GuaranteeScope::add_to(RunRecord& record) {
         record.scope.withdrawn.try_emplace(each.invariant, gap);
     }
   }
-  std::set<std::string> done;
+  TreeSet<std::string> done;
   for (const Promise& offered : promises({})) {
     const std::string& name = offered.invariant;
     if (!done.insert(name).second) continue;
@@ -266,13 +268,13 @@ void GuaranteeScope::add_to(RunRecord& record) {
     if (broken == nullptr) continue;
     // Faults can add to the conditions that the settings miss.
     if (withdrawals_.contains(name)) broken = &withdrawals_.at(name).promise;
-    if (std::ranges::count(run_.schedule.check, name) == 0)
+    if (algo::count(run_.schedule.check, name) == 0)
       record.scope.withdrawn.try_emplace(
           name, VerdictScope::Gap{broken->first_unmet, extent + unmet_text(*broken)});
     const auto is_explained = [&name](const Violation& each) {
       return each.invariant == name && !each.is_guaranteed;
     };
-    if (std::ranges::none_of(record.violations, is_explained)) continue;
+    if (algo::none_of(record.violations, is_explained)) continue;
     const bool is_exact = broken->missed.size() == broken->unmet.size();
     record.warn(unmet_condition({{"invariant", name},
                                  {"condition", broken->first_unmet},

@@ -5,11 +5,10 @@
 // write that it concerns and the violation itself. No later fault has a say in it.
 #pragma once
 
-#include <map>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 #include "sim/system/system.hpp"
 
@@ -31,7 +30,7 @@ class GuaranteeScope {
   // The most conditions that a guarantee has missed at once, and the extent of all such misses.
   struct Withdrawal {
     Promise promise;
-    std::set<PartitionId> partitions{};
+    TreeSet<PartitionId> partitions{};
     MonotonicTime from = kForever;
     MonotonicTime until{};
   };
@@ -47,10 +46,10 @@ class GuaranteeScope {
 
   const RunView& run_;
   const System& system_;
-  std::set<std::string> named_;  // by the file
-  std::map<Damage, std::vector<Promise>> promises_;
-  std::map<std::string, Withdrawal> withdrawals_;
-  std::set<PartitionId> leaderless_;  // at the end
+  TreeSet<std::string> named_;  // by the file
+  TreeMap<Damage, std::vector<Promise>> promises_;
+  TreeMap<std::string, Withdrawal> withdrawals_;
+  TreeSet<PartitionId> leaderless_;  // at the end
 };
 
 // A schedule has only the mechanisms of a preset, whose names the user may never have written.

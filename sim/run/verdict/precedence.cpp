@@ -1,11 +1,11 @@
 #include "sim/run/verdict/precedence.hpp"
 
-#include <algorithm>
 #include <optional>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
 
 namespace rejoin::sim {
@@ -20,7 +20,7 @@ bool counts(const Violation& violation) {
 }
 
 Reason input_error(const RunFindings& run) {
-  const auto found = std::ranges::find(run.violations, kInputError, &Violation::code);
+  const auto found = algo::find(run.violations, kInputError, &Violation::code);
   if (found == run.violations.end()) return std::nullopt;
   if (found->fields.contains("setup")) return Diagnosis{std::string(kSetupFailed), found->says};
   return Diagnosis{std::string(kInputError), "input error: " + found->says};
@@ -33,7 +33,7 @@ Reason run_limit(const RunFindings& run) {
   const std::string limit = is_time ? "limits.virtual-time" : "limits.events";
   const std::string value =
       is_time ? to_text(run.limits.virtual_time) : std::to_string(run.limits.events) + " events";
-  const auto failed = std::ranges::find_if(run.violations, [](const Violation& each) {
+  const auto failed = algo::find_if(run.violations, [](const Violation& each) {
     return each.invariant == "programs-behave" && !each.node.is_none();
   });
   return Diagnosis{"run-limit",
@@ -43,7 +43,7 @@ Reason run_limit(const RunFindings& run) {
 }
 
 Reason violation(const RunFindings& run) {
-  std::set<std::string> broken;
+  TreeSet<std::string> broken;
   for (const Violation& each : run.violations) {
     if (counts(each)) broken.insert(each.invariant);
   }
@@ -58,7 +58,7 @@ Reason violation(const RunFindings& run) {
 
 // Unlike the other expectations, this one cannot come true later.
 Reason wrong_step_result(const RunFindings& run) {
-  const auto found = std::ranges::find(run.unmet, unmet::kStepResult.code, &Diagnosis::code);
+  const auto found = algo::find(run.unmet, unmet::kStepResult.code, &Diagnosis::code);
   return found == run.unmet.end() || !run_limit(run) ? Reason() : *found;
 }
 
@@ -103,7 +103,7 @@ std::string admissions(const RunFindings& run, std::string_view except = {}) {
 }
 
 Diagnosis why_passed(const RunFindings& run) {
-  if (std::ranges::count(run.violations, true, &Violation::expected) != 0) {
+  if (algo::count(run.violations, true, &Violation::expected) != 0) {
     const std::string names = join(run.expected);
     const std::string detail = admissions(run, "lost_writes");  // Their loss may be the point.
     Diagnosis out{

@@ -1,13 +1,13 @@
 #include "sim/run/verdict/verdict.hpp"
 
-#include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/workload_checker.hpp"
 #include "sim/run/verdict/effects.hpp"
@@ -20,7 +20,7 @@ namespace rejoin::sim {
 namespace {
 
 bool reads(const Schedule& schedule) {
-  return std::any_of(schedule.timeline.begin(), schedule.timeline.end(), [](const Step& step) {
+  return algo::any_of(schedule.timeline, [](const Step& step) {
     const auto* const workload = std::get_if<action::Workload>(&step.action);
     if (workload != nullptr) return workload->mix.contains(OperationKind::read);
     const auto* const operate = std::get_if<action::Operate>(&step.action);
@@ -33,7 +33,7 @@ void warn_of_rebalancing(const Schedule& schedule, RunRecord& record) {
   const auto moved = record.metrics.find("partitions_moved");
   if (moved == record.metrics.end() || moved->second == 0 || system_of(schedule)->stages_moves())
     return;
-  const bool has_missed = std::ranges::any_of(record.violations, [](const Violation& each) {
+  const bool has_missed = algo::any_of(record.violations, [](const Violation& each) {
     return each.invariant == "no-stale-read" && !each.code.starts_with("direct-") && !each.expected;
   });
   if (!has_missed || schedule.cluster.nodes <= schedule.node.partitioning.replication) return;
@@ -46,7 +46,7 @@ void warn_of_rebalancing(const Schedule& schedule, RunRecord& record) {
 // The same stale read of a key, or the loss of the write that the read missed.
 bool is_expected_elsewhere(const Violation& violation, const Schedule& schedule,
                            const RunRecord& record) {
-  return std::ranges::any_of(record.violations, [&](const Violation& other) {
+  return algo::any_of(record.violations, [&](const Violation& other) {
     const auto write = other.fields.find("write");
     return is_any_of(other.invariant, schedule.expect.violates) && other.key == violation.key &&
            (other.fields.contains("read") ||
@@ -92,7 +92,7 @@ void apply_late_excuses(const Schedule& schedule, End end, RunRecord& record) {
            each.code == unmet::kCoreUnrepaired.code;
   };
   if ((end == End::recovering || end == End::cut_short) &&
-      std::erase_if(record.diagnoses, is_of_recovery) != 0)
+      algo::erase_if(record.diagnoses, is_of_recovery) != 0)
     record.scope.undecided.try_emplace("must-recover", still_recovering(schedule));
 }
 
@@ -106,13 +106,13 @@ std::vector<std::string> invariants_to_check(const Schedule& schedule, bool with
 std::vector<std::string> invariants_to_check(const Schedule& schedule, const System& system,
                                              const std::vector<Promise>& promises,
                                              bool with_workloads) {
-  std::set<std::string> names(schedule.check.begin(), schedule.check.end());
+  TreeSet<std::string> names(schedule.check.begin(), schedule.check.end());
   if (schedule.limits.promises) {
     for (const Promise& promise : promises) {
       if (promise.unmet.empty()) names.insert(promise.invariant);
     }
   } else {
-    std::erase_if(names, [](const std::string& name) { return Invariants::find(name)->liveness; });
+    algo::erase_if(names, [](const std::string& name) { return Invariants::find(name)->liveness; });
   }
   if (claims_repairs(schedule.cluster)) names.emplace("no-stale-read-after-repair");
   if (!names.empty() && reads(schedule)) names.emplace("answers-name-their-writes");
@@ -127,19 +127,18 @@ std::vector<std::string> required_invariants(const Schedule& schedule) {
   std::vector<std::string> out = schedule.check;
   for (const WorkloadUse& use : workloads_of(schedule)) {
     const std::string_view name = use.workload->invariant;
-    if (std::ranges::count(out, name) == 0) out.emplace_back(name);
+    if (algo::count(out, name) == 0) out.emplace_back(name);
   }
   return out;
 }
 
 const Violation* input_error_of(const RunRecord& record) {
-  const auto found = std::ranges::find(record.violations, kInputError, &Violation::code);
+  const auto found = algo::find(record.violations, kInputError, &Violation::code);
   return found == record.violations.end() ? nullptr : &*found;
 }
 
 void credit_samples(RunRecord& record) {
-  const bool has_none =
-      std::ranges::all_of(record.samples, [](auto& each) { return each.empty(); });
+  const bool has_none = algo::all_of(record.samples, [](auto& each) { return each.empty(); });
   if (has_none || record.reason.code != "nothing-checked") return;
   record.decide(Verdict::pass, {"measured", "measured; no invariant was checked"});
 }
@@ -147,7 +146,7 @@ void credit_samples(RunRecord& record) {
 void count_excuse(std::string_view code, std::uint64_t uses, RunRecord& record) {
   VerdictScope::Gap& gap = record.scope.excused[std::string(code)];
   gap.code = code;
-  const auto* const known = std::ranges::find(excuse::kAll, code, &Excuse::code);
+  const auto* const known = algo::find(excuse::kAll, code, &Excuse::code);
   gap.why = known == std::end(excuse::kAll) ? "a plugin gave this excuse" : (*known)->why;
   gap.count += uses;
 }
@@ -155,7 +154,7 @@ void count_excuse(std::string_view code, std::uint64_t uses, RunRecord& record) 
 void judge(const Schedule& schedule, End end, bool expectations, RunRecord& record) {
   if (end == End::aborted) {
     // The steps and the checks have seen only a part of the run.
-    std::erase_if(record.diagnoses, [](const Diagnosis& each) { return each.is_unmet(); });
+    algo::erase_if(record.diagnoses, [](const Diagnosis& each) { return each.is_unmet(); });
     record.scope = {.excused = std::move(record.scope.excused)};
   }
   apply_input_errors(record);

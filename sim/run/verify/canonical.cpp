@@ -2,11 +2,11 @@
 
 #include <concepts>
 #include <cstdlib>
-#include <map>
 #include <string_view>
 #include <type_traits>
 
 #include "model/hash.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 
 namespace rejoin::sim {
@@ -190,11 +190,11 @@ class Decoder {
       get(key);
       // Strictly ascending, as a map writes them.
       if (!value.empty() && !(std::prev(value.end())->first < key)) return in_.fail();
-      get(value.emplace_hint(value.end(), std::move(key), typename M::mapped_type{})->second);
+      get(value.emplace_last(key).first->second);
     }
   }
   void get_params(Params& params) {
-    std::map<std::string, ParamValue> values;
+    TreeMap<std::string, ParamValue> values;
     get_map(values);
     params = {};
     for (auto& [name, value] : values) {
@@ -267,7 +267,7 @@ class Shape {
     return "(" + out + ")";
   }
 
-  std::map<const void*, std::size_t> numbers_;
+  TreeMap<const void*, std::size_t> numbers_;
 };
 
 // ---- The header ----------------------------------------------------------------------------

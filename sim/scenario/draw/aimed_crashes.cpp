@@ -1,8 +1,8 @@
 #include "sim/scenario/draw/aimed_crashes.hpp"
 
-#include <algorithm>
 #include <array>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
 #include "model/roles.hpp"
 #include "sim/scenario/read/nemesis/hosts.hpp"
@@ -10,8 +10,8 @@
 namespace rejoin::sim {
 
 bool may_slow_syncs(const Nemesis& nemesis) {
-  return std::ranges::any_of(
-      nemesis.faults, [](const NemesisFault& each) { return each.plugin->traits.delays_io; });
+  return algo::any_of(nemesis.faults,
+                      [](const NemesisFault& each) { return each.plugin->traits.delays_io; });
 }
 
 std::vector<DrawnStep> crash_after_acknowledgement(const AimedCrash& crash) {

@@ -1,10 +1,11 @@
 #include "sim/scenario/draw/around.hpp"
 
 #include <algorithm>
-#include <map>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/striker.hpp"
 #include "sim/scenario/draw/time_warp.hpp"
 #include "sim/scenario/read/timeline/timeline.hpp"
@@ -27,7 +28,7 @@ void for_each_node(Step& step, const Visit& visit) {
   if (auto* const load = std::get_if<action::Workload>(&step.action)) visit(load->via);
   auto* const inject = std::get_if<action::Inject>(&step.action);
   if (inject == nullptr) return;
-  for (auto [name, value] : std::map(inject->params.all())) {
+  for (auto [name, value] : TreeMap(inject->params.all())) {
     if (auto* const node = std::get_if<NodeId>(&value)) visit(*node);
     if (auto* const hosts = std::get_if<Selectors>(&value)) visit_all(*hosts);
     if (auto* const sets = std::get_if<std::vector<Selectors>>(&value))
@@ -39,7 +40,7 @@ void for_each_node(Step& step, const Visit& visit) {
 // The one node through which all requests go. In an external system, it may be the only one that
 // takes them.
 NodeId only_coordinator(const Schedule& schedule) {
-  std::set<NodeId> all;
+  TreeSet<NodeId> all;
   for (const Step& step : schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr && !operate->direct) all.insert(operate->via);
@@ -54,7 +55,7 @@ bool is_read_as_owner(NodeId node, const Schedule& schedule) {
                                    ? schedule.node.partitioning.replication
                                    : schedule.cluster.copies;
   return copies != 0 && copies < schedule.cluster.nodes &&
-         std::ranges::any_of(schedule.timeline, [node](const Step& step) {
+         algo::any_of(schedule.timeline, [node](const Step& step) {
            const auto* const operate = std::get_if<action::Operate>(&step.action);
            return operate != nullptr && operate->direct && operate->via == node;
          });
@@ -97,8 +98,8 @@ class Drawer {
     // The timeline alone asks for no other fault.
     const auto is_used = [this](const std::string& name) { return labels_.contains(name); };
     if (around_.is_as_written)
-      std::erase_if(schedule_.requests, [&](const TestRequest& each) {
-        return !is_used(each.name) && std::ranges::none_of(each.parts, is_used);
+      algo::erase_if(schedule_.requests, [&](const TestRequest& each) {
+        return !is_used(each.name) && algo::none_of(each.parts, is_used);
       });
   }
 
@@ -119,9 +120,9 @@ class Drawer {
     const ClusterOptions& cluster = schedule_.cluster;
     const Role* const role = role_of(cluster, node);
     const auto has_node = [node](const TopologyOptions::Site& site) {
-      return std::ranges::count(site.hosts, Address(node.value)) != 0;
+      return algo::count(site.hosts, Address(node.value)) != 0;
     };
-    const auto site = std::ranges::find_if(schedule_.topology.sites, has_node);
+    const auto site = algo::find_if(schedule_.topology.sites, has_node);
     const Params& params = system_on(cluster, node).params;
     const auto has_text = [&params](const char* name) {
       return params.has(name) && !params.get<std::string>(name).empty();
@@ -133,7 +134,7 @@ class Drawer {
         cluster.capacities.contains(node) || cluster.initial_logs.contains(node) ||
         (around_.nemesis != nullptr && node == around_.nemesis->primary) ||
         node == only_coordinator(schedule_) || is_read_as_owner(node, schedule_) ||
-        std::ranges::count(schedule_.limits.core, select(node)) != 0;
+        algo::count(schedule_.limits.core, select(node)) != 0;
     return std::tuple(role != nullptr ? role->name : "", site - schedule_.topology.sites.begin(),
                       is_initial_member(cluster, node), is_special ? node : NodeId());
   }
@@ -143,10 +144,10 @@ class Drawer {
     const auto runs_command = [this](const Step& step) {
       return plugin_of(step) != nullptr && !plugin_of(step)->traits.command.empty();
     };
-    if (std::ranges::any_of(steps_, runs_command)) return;
-    std::map<decltype(kind_of(NodeId())), std::vector<NodeId>> kinds;
+    if (algo::any_of(steps_, runs_command)) return;
+    TreeMap<decltype(kind_of(NodeId())), std::vector<NodeId>> kinds;
     for (const NodeId node : lasting_nodes(schedule_.cluster)) kinds[kind_of(node)].push_back(node);
-    std::map<NodeId, NodeId> places;
+    TreeMap<NodeId, NodeId> places;
     for (const auto& [kind, nodes] : kinds) {
       std::vector<NodeId> order = nodes;
       for (std::size_t n = 0; n < order.size(); ++n) {
@@ -177,7 +178,7 @@ class Drawer {
              (plugin->traits.ended_by_start || plugin->traits.starts || plugin->traits.stops_later);
     };
     const std::string wider = fault.is_of_minority ? "cluster-power-loss" : "cluster-kill";
-    if (!traits.ended_by_start || std::ranges::none_of(steps_, stops_nodes) ||
+    if (!traits.ended_by_start || algo::none_of(steps_, stops_nodes) ||
         find_named(nemesis.faults, wider) != nullptr)
       return std::nullopt;
     return Omission{
@@ -293,10 +294,10 @@ class Drawer {
     std::vector<std::string>& accepted = schedule_.expect.vacuous;
     for (const Step& step : steps_) {
       const Vocabulary::Plugin* const plugin = plugin_of(step);
-      if (plugin != nullptr && plugin->ends && std::ranges::count(accepted, plugin->name) == 0)
+      if (plugin != nullptr && plugin->ends && algo::count(accepted, plugin->name) == 0)
         accepted.push_back(plugin->name);
     }
-    std::ranges::stable_sort(accepted);
+    algo::stable_sort(accepted);
   }
 
   ReadContext& in_;

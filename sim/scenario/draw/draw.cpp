@@ -1,11 +1,12 @@
 // Drawing the steps of a seed: which faults are in, when each strikes, and whom.
 #include <algorithm>
-#include <set>
 #include <tuple>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/aimed_crashes.hpp"
 #include "sim/scenario/draw/dice.hpp"
 #include "sim/scenario/draw/draw.hpp"
@@ -57,7 +58,7 @@ class Drawer {
 
   std::optional<NemesisDraw> run() {
     faults_ = dice_.swarm(nemesis_);
-    if (std::ranges::any_of(faults_, &NemesisFault::is_of_minority)) choose_minority();
+    if (algo::any_of(faults_, &NemesisFault::is_of_minority)) choose_minority();
     if (nemesis_.mode == Nemesis::Mode::bounded) make_epochs();
     std::ranges::stable_partition(faults_, &NemesisFault::is_long);  // Others give way to them.
     for (const NemesisFault* fault : faults_) strike_again_and_again(*fault);
@@ -67,7 +68,7 @@ class Drawer {
       add_last_aimed();
     if (below(random("lasting"), 1'000'000) < nemesis_.lasting.ppm) make_one_last();
     if (too_many_) return std::nullopt;
-    std::stable_sort(out_.begin(), out_.end(), [](const auto& a, const auto& b) {
+    algo::stable_sort(out_, [](const auto& a, const auto& b) {
       return std::tie(a.at, a.label) < std::tie(b.at, b.label);
     });
     NemesisDraw out{.requests = nemesis_.requests};
@@ -105,17 +106,17 @@ class Drawer {
     const bool has_epochs = !epochs_.empty() && nemesis_.until - nemesis_.from >= kShortestEpoch;
     out.omission = omission_from_draw(
         fault, nemesis_,
-        {.is_in_swarm = std::ranges::count(faults_, &fault) != 0,
+        {.is_in_swarm = algo::count(faults_, &fault) != 0,
          .may_get_window = has_epochs && (can_be_alone(fault, Epoch::Kind::loss) ||
                                           can_be_alone(fault, Epoch::Kind::roving)),
-         .lacks_victims = !epochs_.empty() && std::ranges::all_of(epochs_, is_idle)});
+         .lacks_victims = !epochs_.empty() && algo::all_of(epochs_, is_idle)});
     return out;
   }
 
   void choose_minority() {
-    std::set<NodeId> chosen = named_minority(nemesis_.faults, schedule_);
+    TreeSet<NodeId> chosen = named_minority(nemesis_.faults, schedule_);
     std::vector<NodeId> rest = nodes_that(schedule_.cluster, &Role::holds_data);
-    std::erase_if(rest, [&](NodeId node) {
+    algo::erase_if(rest, [&](NodeId node) {
       return chosen.contains(node) ||
              (hides_spares(schedule_.cluster) && !is_initial_member(schedule_.cluster, node));
     });
@@ -151,7 +152,7 @@ class Drawer {
 
   // The one node of the run; none when the timeline itself wipes others.
   [[nodiscard]] std::optional<NodeId> who_loses_a_disk() const {
-    std::set<NodeId> losers;
+    TreeSet<NodeId> losers;
     for (const Step& step : schedule_.timeline) {
       const auto* inject = std::get_if<action::Inject>(&step.action);
       if (inject == nullptr) continue;
@@ -173,13 +174,14 @@ class Drawer {
 
   [[nodiscard]] std::vector<NodeId> founders() const {
     std::vector<NodeId> out = nodes_;
-    std::erase_if(out, [this](NodeId node) { return !is_initial_member(schedule_.cluster, node); });
+    algo::erase_if(out,
+                   [this](NodeId node) { return !is_initial_member(schedule_.cluster, node); });
     return out;
   }
 
   void settle_victims(Epoch& epoch, Epoch::Kind wanted, const std::vector<Held>& held,
                       std::optional<NodeId> loser) const {
-    std::set<NodeId> taken;
+    TreeSet<NodeId> taken;
     std::uint32_t roving = 0;
     for (const Held& each : held) {
       // Time to come back counts as being away.
@@ -192,7 +194,7 @@ class Drawer {
     const auto away = static_cast<std::uint32_t>(taken.size()) + roving;
     if (roving != 0 || away >= most) return;  // nobody can be spared
     std::vector<NodeId> left = founders();
-    std::erase_if(left, [&taken](NodeId node) { return taken.contains(node); });
+    algo::erase_if(left, [&taken](NodeId node) { return taken.contains(node); });
     const bool alone = away == 0 && wants_alone(wanted);
     if (alone && wanted == Epoch::Kind::roving) {
       epoch.kind = Epoch::Kind::roving;
@@ -225,7 +227,7 @@ class Drawer {
   // an aimed strike passes the same checks as any other.
   void offer(const StrikeWindow& window, const NemesisFault& fault, const Values& values) {
     const NemesisSpec& spec = fault.plugin->nemesis;
-    const auto whom = std::find_if(values.begin(), values.end(), [&](const auto& value) {
+    const auto whom = algo::find_if(values, [&](const auto& value) {
       return value.first == (spec.out.empty() ? "target" : spec.out);
     });
     if (fault.when || whom == values.end()) return;
@@ -270,8 +272,8 @@ class Drawer {
     return fault.plugin->nemesis.alone || !roving(fault).empty();
   }
   [[nodiscard]] bool wants_alone(Epoch::Kind kind) const {
-    return std::any_of(faults_.begin(), faults_.end(),
-                       [&](const NemesisFault* fault) { return can_be_alone(*fault, kind); });
+    return algo::any_of(faults_,
+                        [&](const NemesisFault* fault) { return can_be_alone(*fault, kind); });
   }
 
   // Each fault bids, and the highest bid has the epoch: a fault that leaves the section frees only
@@ -373,7 +375,7 @@ class Drawer {
         emit(strike, values, nodes_, nemesis_.until, true);
         continue;
       }
-      const auto epoch = std::find_if(epochs_.begin(), epochs_.end(), [&](const Epoch& each) {
+      const auto epoch = algo::find_if(epochs_, [&](const Epoch& each) {
         return each.kind == Epoch::Kind::victims && each.from <= strike.at &&
                strike.at < each.until;
       });

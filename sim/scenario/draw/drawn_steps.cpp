@@ -1,8 +1,8 @@
 // Reads the steps that a nemesis draws, in the same way as written ones.
 #include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/draw.hpp"
 #include "sim/scenario/draw/rounds.hpp"
 #include "sim/scenario/draw/steps.hpp"
@@ -24,7 +24,7 @@ void add_drawn_steps(ReadContext& in, const Nemesis& nemesis, const Variation& v
                     "increase `every`, list fewer faults, or reduce `until`");
     return;
   }
-  std::set<std::string> labels;
+  TreeSet<std::string> labels;
   for (const Step& step : in.schedule.timeline) {
     labels.insert(normal_name(step.label));
     in.labels.push_back(step.label);

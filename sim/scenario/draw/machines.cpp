@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/random.hpp"
 #include "model/roles.hpp"
@@ -107,8 +108,8 @@ bool draw_system(const Tree& file, std::uint64_t seed, SystemOptions& system,
 // NOLINTNEXTLINE(misc-no-recursion): the YAML reader limits the depth.
 bool names_class(const Tree& classes, std::string_view name) {
   const auto names_it = [name](const Tree& each) { return names_class(each, name); };
-  return same_name(classes.text, name) || std::ranges::any_of(classes.items, names_it) ||
-         std::ranges::any_of(classes.entries, names_it, &Entry::value);
+  return same_name(classes.text, name) || algo::any_of(classes.items, names_it) ||
+         algo::any_of(classes.entries, names_it, &Entry::value);
 }
 
 const Tree* nemesis_part(const Tree& file, std::string_view key) {
@@ -138,7 +139,7 @@ bool may_lose_power(const Tree& file, const Schedule& schedule) {
     const bool is_off = change != nullptr && (change->text == "false" || change->text == "none");
     if (may_tolerate(file, name) && !is_off) return true;
   }
-  return std::ranges::any_of(schedule.timeline, is_power_loss);
+  return algo::any_of(schedule.timeline, is_power_loss);
 }
 
 std::optional<Omission> why_not_posix(const Tree& file, std::uint64_t seed,
@@ -147,7 +148,7 @@ std::optional<Omission> why_not_posix(const Tree& file, std::uint64_t seed,
   const auto is_program = [](const SystemOptions* system) {
     return has_trait(*system, &SystemSpec::is_program);
   };
-  if (std::ranges::none_of(systems_in(schedule.cluster), is_program)) {
+  if (algo::none_of(systems_in(schedule.cluster), is_program)) {
     return Omission{settings, "no-file-system", "only unmodified programs have a file system",
                     "remove it from `nemesis.tolerates`"};
   }
@@ -170,12 +171,12 @@ void draw_filesystem(const Tree& file, std::uint64_t seed, Schedule& schedule) {
   const auto is_class = [](const TestRequest& each) {
     return each.kind == RequestKind::fault_class;
   };
-  auto request = std::ranges::find_if(requests, [&](const TestRequest& each) {
+  auto request = algo::find_if(requests, [&](const TestRequest& each) {
     return is_class(each) && each.name == kAnyFilesystem;
   });
   if (request == requests.end()) {
     // Either the seed has picked other classes, or the run is an incident without a nemesis.
-    if (std::ranges::any_of(requests, is_class)) return;
+    if (algo::any_of(requests, is_class)) return;
     request = requests.insert(
         request, {.kind = RequestKind::fault_class, .name = std::string(kAnyFilesystem)});
   }
@@ -206,7 +207,7 @@ bool draws_machine_setting(const Tree& file, const Schedule& schedule, std::stri
   const auto varies = [&file](const SystemOptions* system) {
     return machines::seeds_that_vary(file, *system) != machines::Seeds::none;
   };
-  if (std::ranges::none_of(systems_in(schedule.cluster), varies)) return false;
+  if (algo::none_of(systems_in(schedule.cluster), varies)) return false;
   if (path == "disk.sync") return !machines::states(file.find("disk"), "sync");
   if (!path.starts_with("cluster.")) return false;
   const std::string_view name = path.substr(path.rfind('.') + 1);

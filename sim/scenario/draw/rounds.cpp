@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/round_load.hpp"
 #include "sim/scenario/draw/striker.hpp"
 
@@ -38,9 +39,9 @@ class RoundDrawer {
 
   std::optional<NemesisDraw> run() {
     std::vector<Card> deck(kDeck.begin(), kDeck.end());
-    std::erase_if(deck, [this](const Card& card) {
-      if (card == Card{}) return std::ranges::all_of(nemesis_.faults, changes_members);
-      return std::ranges::none_of(
+    algo::erase_if(deck, [this](const Card& card) {
+      if (card == Card{}) return algo::all_of(nemesis_.faults, changes_members);
+      return algo::none_of(
           card, [this](auto name) { return find_named(nemesis_.faults, name) != nullptr; });
     });
     if (deck.empty()) deck.emplace_back();
@@ -53,7 +54,7 @@ class RoundDrawer {
       play(deck[static_cast<std::size_t>((deal + pass * pass) % deck.size())]);
     }
     if (striker_.has_too_many()) return std::nullopt;
-    std::ranges::stable_sort(steps_, {}, &DrawnStep::at);
+    algo::stable_sort(steps_, {}, &DrawnStep::at);
     NemesisDraw out{.requests = requests_of_seed(nemesis_, striker_.labels(),
                                                  "try more seeds, or raise `nemesis.rounds`")};
     for (DrawnStep& each : steps_) out.steps.push_back(std::move(each.step));
@@ -101,7 +102,7 @@ class RoundDrawer {
     const MonotonicTime early = start + between({1ms, std::min<Duration>(length / 4, 500ms)});
     const MonotonicTime late = std::max<MonotonicTime>(early, end - tail - 3s);
     if (below(3) == 0) load_.burst(start - 100ms, server_among(victims));
-    for (const MonotonicTime at : std::set{early, late}) {
+    for (const MonotonicTime at : TreeSet{early, late}) {
       if (others.empty()) break;
       load_.burst(at, server_among(others));
       if (has_two_sides) load_.burst(at + 200ms, server_among(victims), /*conflicts=*/true);
@@ -153,7 +154,7 @@ class RoundDrawer {
   void storm(MonotonicTime start) {
     constexpr Duration kLength = 6s;
     Nemesis part = nemesis_;
-    std::erase_if(part.faults, [](auto& each) { return changes_members(each) || each.is_long; });
+    algo::erase_if(part.faults, [](auto& each) { return changes_members(each) || each.is_long; });
     for (NemesisFault& each : part.faults) {
       // Such a fault would hardly ever fit in.
       if (each.every.min > kLength / 2) each.every = {each.every.min / 2, each.every.max / 2};
@@ -248,7 +249,7 @@ class RoundDrawer {
   // None leaves the choice to the client.
   NodeId server_among(const Nodes& nodes) {
     std::vector<NodeId> all = nodes_that(schedule_.cluster, &Role::serves);
-    std::erase_if(all, [&](NodeId node) {
+    algo::erase_if(all, [&](NodeId node) {
       return !nodes.contains(node) || !striker_.members().contains(node);
     });
     return all.empty() ? NodeId() : all[below(all.size())];

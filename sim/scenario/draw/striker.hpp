@@ -6,11 +6,10 @@
 // 2. No fault is aimed at a node that has left, or that has yet to join.
 #pragma once
 
-#include <map>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/dice.hpp"
 #include "sim/scenario/draw/draw.hpp"
 #include "sim/scenario/draw/steps.hpp"
@@ -20,7 +19,7 @@ namespace rejoin::sim {
 [[nodiscard]] bool changes_members(const NemesisFault& fault);
 
 // The labels of the steps that inject each fault, by its name.
-using FaultLabels = std::map<std::string, std::vector<std::string>>;
+using FaultLabels = TreeMap<std::string, std::vector<std::string>>;
 // The requests of a seed that has only those steps. `remedy` says how to get the other faults.
 [[nodiscard]] std::vector<TestRequest> requests_of_seed(const Nemesis& nemesis,
                                                         const FaultLabels& labels,
@@ -28,7 +27,7 @@ using FaultLabels = std::map<std::string, std::vector<std::string>>;
 
 class Striker {
  public:
-  using Nodes = std::set<NodeId>;
+  using Nodes = TreeSet<NodeId>;
 
   // Appends the steps to `out`.
   Striker(const Nemesis& nemesis, const Vocabulary& vocabulary, const Schedule& schedule,

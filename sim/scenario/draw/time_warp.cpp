@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
-#include <set>
 
 #include "model/capabilities.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -206,7 +205,7 @@ class Warp {
   // A read of all the keys of that step also gets the new ones.
   void add_keys(std::size_t n, std::uint64_t count) {
     std::vector<Key>& keys = std::get<action::Operate>(steps_[n].action).keys;
-    const std::set<Key> old(keys.begin(), keys.end());
+    const TreeSet<Key> old(keys.begin(), keys.end());
     std::vector<Key> more;
     while (keys.size() + more.size() < count)
       more.push_back("more" + std::to_string(n + 1) + '-' + std::to_string(more.size() + 1));
@@ -214,7 +213,7 @@ class Warp {
     for (std::size_t later = n + 1; later < steps_.size(); ++later) {
       auto* const read = std::get_if<action::Operate>(&steps_[later].action);
       if (read != nullptr && read->kind == OperationKind::read && read->every == 0ns &&
-          std::ranges::includes(std::set<Key>(read->keys.begin(), read->keys.end()), old))
+          std::ranges::includes(TreeSet<Key>(read->keys.begin(), read->keys.end()), old))
         read->keys.insert(read->keys.end(), more.begin(), more.end());
     }
   }
@@ -223,9 +222,9 @@ class Warp {
   const std::vector<Duration> starts_;
   const NemesisDice& dice_;
   const bool is_costly_;
-  std::map<Duration, Instant> instants_;  // by nominal time
-  std::set<Duration> changes_;            // at which a fault begins or ends
-  Duration growth_max_{};                 // of each gap
+  TreeMap<Duration, Instant> instants_;  // by nominal time
+  TreeSet<Duration> changes_;            // at which a fault begins or ends
+  Duration growth_max_{};                // of each gap
   std::uint64_t draws_ = 0;
 };
 
@@ -234,7 +233,7 @@ class Warp {
 
 std::vector<Duration> nominal_starts(const std::vector<Step>& timeline) {
   std::vector<Duration> out;
-  std::map<std::string, Duration> ends;
+  TreeMap<std::string, Duration> ends;
   Duration now{};
   for (const Step& step : timeline) {
     if (const auto* const at = std::get_if<trigger::At>(&step.trigger))

@@ -1,8 +1,8 @@
 #include "sim/scenario/merge/chosen_names.hpp"
 
-#include <algorithm>
 #include <array>
 
+#include "model/algo.hpp"
 #include "sim/scenario/merge/merge.hpp"
 
 namespace rejoin::sim {
@@ -21,7 +21,7 @@ bool is_text(const Tree& value, const Vocabulary& /*vocabulary*/) {
 bool is_candidate(const Tree& value, const Vocabulary& vocabulary) {
   if (!value.is_scalar()) return value.is_map();
   const Tree parts = normal_sync(value);
-  return std::ranges::all_of(parts.items, [&](const Tree& part) {
+  return algo::all_of(parts.items, [&](const Tree& part) {
     const std::string& name = part.entries.front().key;
     return find_plugin(vocabulary.mechanisms, name) != nullptr ||
            find_named(vocabulary.presets, name) != nullptr;
@@ -29,7 +29,7 @@ bool is_candidate(const Tree& value, const Vocabulary& vocabulary) {
 }
 
 bool is_site(const Tree& value, const Vocabulary& /*vocabulary*/) {
-  return value.is_map() || std::ranges::all_of(one_or_many(value), [](const Tree& host) {
+  return value.is_map() || algo::all_of(one_or_many(value), [](const Tree& host) {
            return host.text.starts_with("node-") || host.text.starts_with("client-");
          });
 }
@@ -77,7 +77,7 @@ const NameMap* map_at(std::string_view path) {
 // `map` is null if the keys of `tree` are fields.
 void drop_comments(Tree& tree, const NameMap* map, const Vocabulary& vocabulary,
                    std::vector<std::string>& notes) {
-  std::erase_if(tree.entries, [&](const Entry& entry) {
+  algo::erase_if(tree.entries, [&](const Entry& entry) {
     if (map == nullptr || map->fits == nullptr || !is_ignored(entry.key)) return false;
     if (!entry.value.defines_anchor && map->fits(entry.value, vocabulary)) return false;
     notes.push_back(to_text(entry.mark) + ": `" + entry.key + "` in `" + std::string(map->key) +

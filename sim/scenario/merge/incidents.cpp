@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
 #include "sim/scenario/parse/builtin.hpp"
@@ -54,7 +55,7 @@ std::vector<std::string> incident_names(const Tree* incidents, Problems& problem
   for (const Entry& each : incidents->entries) check_incident(each, names, problems);
   const auto& all = incidents->entries;
   const auto other = std::ranges::find_if_not(all, is_of_checkup);
-  if (other != all.end() && other->value.is_map() && std::ranges::any_of(all, is_of_checkup)) {
+  if (other != all.end() && other->value.is_map() && algo::any_of(all, is_of_checkup)) {
     problems.add(other->mark,
                  "the incident `" + other->key + "` is not part of the checkup, but others are",
                  "add `checkup: true` to it, or move it to a file without a checkup");
@@ -149,7 +150,7 @@ void override_incidents(Tree& file, const Override& change, const Vocabulary& vo
   apply_override(file, change, vocabulary, problems);
   Tree* const after = file.find("incidents");
   if (after == nullptr) return;
-  std::erase_if(removed, [after](const Entry& each) {
+  algo::erase_if(removed, [after](const Entry& each) {
     return !after->is_map() || after->find(each.key) != nullptr;
   });
   write_out_standard_incidents(file, vocabulary, problems);

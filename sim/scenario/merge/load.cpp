@@ -1,8 +1,8 @@
 #include "sim/scenario/merge/load.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "sim/scenario/merge/chosen_names.hpp"
 #include "sim/scenario/merge/incidents.hpp"
@@ -28,7 +28,7 @@ std::string identity(const std::string& file) {
 std::optional<std::string> base_of(const std::vector<std::string>& chain, const Tree& extends,
                                    Problems& problems) {
   const std::string next = file_beside(chain.back(), extends.text);
-  const auto again = std::ranges::find(chain, identity(next), identity);
+  const auto again = algo::find(chain, identity(next), identity);
   if (!extends.is_scalar() || extends.text.empty()) {
     problems.add(extends.mark, "`extends` takes a file, not " + found(extends));
   } else if (again != chain.end()) {

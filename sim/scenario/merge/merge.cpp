@@ -1,14 +1,14 @@
 #include "sim/scenario/merge/merge.hpp"
 
-#include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/distribution.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/request_value.hpp"
 #include "sim/scenario/merge/short_forms.hpp"
 #include "sim/scenario/merge/system_value.hpp"
@@ -20,7 +20,7 @@ namespace rejoin::sim {
 namespace {
 
 bool is_one_of(std::string_view key, std::initializer_list<std::string_view> names) {
-  return std::any_of(names.begin(), names.end(), [key](auto name) { return same_name(name, key); });
+  return algo::any_of(names, [key](auto name) { return same_name(name, key); });
 }
 
 // A latency that names its distribution: nothing else has such keys alone.
@@ -72,8 +72,7 @@ std::vector<std::string> labels_of(const Tree& timeline) {
 }
 
 const Entry* action_of(const Tree& step) {
-  const auto at = std::find_if(step.entries.begin(), step.entries.end(),
-                               [](const Entry& entry) { return is_action(entry); });
+  const auto at = algo::find_if(step.entries, [](const Entry& entry) { return is_action(entry); });
   return at == step.entries.end() ? nullptr : &*at;
 }
 
@@ -97,9 +96,9 @@ Tree merge_step(const Tree& base, const Tree& over, const Vocabulary& vocabulary
   const Entry* const is = action_of(over);
   if (is != nullptr && is->value.is_map() && !is_pick(is->value)) spell_out(kept, vocabulary);
   const bool other_action = was != nullptr && is != nullptr && !same_name(was->key, is->key);
-  const bool new_trigger = std::any_of(over.entries.begin(), over.entries.end(),
-                                       [](const Entry& entry) { return is_trigger(entry.key); });
-  std::erase_if(kept.entries, [&](const Entry& entry) {
+  const bool new_trigger =
+      algo::any_of(over.entries, [](const Entry& entry) { return is_trigger(entry.key); });
+  algo::erase_if(kept.entries, [&](const Entry& entry) {
     if (new_trigger && is_trigger(entry.key)) return true;
     if (other_action && is_option(entry.key)) return true;
     // The same action goes on with its parameters.
@@ -121,8 +120,8 @@ Tree merge_timelines(Tree base, const Tree& over, const Vocabulary& vocabulary,
       continue;
     }
     const std::string name = normal_name(label->text);
-    const auto old = std::find_if(out.items.begin(), out.items.end(),
-                                  [&](const Tree& other) { return has_label(other, name); });
+    const auto old =
+        algo::find_if(out.items, [&](const Tree& other) { return has_label(other, name); });
     const Tree* const remove = step.find("remove");
     if (!removes_step(step)) {
       if (old == out.items.end()) {
@@ -195,7 +194,7 @@ Tree merge_nemeses(Tree base, const Tree& over, const Vocabulary& vocabulary) {
   const Tree* const inherited = base.find("faults");
   Tree* const faults = out.find("faults");
   if (inherited == nullptr || faults == nullptr) return out;
-  std::erase_if(faults->entries, [&](const Entry& each) {
+  algo::erase_if(faults->entries, [&](const Entry& each) {
     const Tree* const was = inherited->find(each.key);
     return was != nullptr && was->find("fault") != nullptr &&
            is_one_of(each.value.text, {"false", "none"}) &&
@@ -251,7 +250,7 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
     return;
   }
   // Only a whole step is appended, so that a misspelled label does not become a new step.
-  if (path.size() > 2 || !value.is_map() || std::ranges::none_of(value.entries, is_action)) {
+  if (path.size() > 2 || !value.is_map() || algo::none_of(value.entries, is_action)) {
     problems.add(mark, "no step has the label `" + path[1] + "`", known_hint(path[1], known));
     return;
   }
@@ -406,7 +405,7 @@ bool is_step_removal(const Entry& entry) {
 }
 
 bool removes_step(const Tree& step) {
-  return std::any_of(step.entries.begin(), step.entries.end(), is_step_removal);
+  return algo::any_of(step.entries, is_step_removal);
 }
 
 bool is_option(std::string_view key) {
@@ -446,7 +445,7 @@ Tree merge(Tree base, const Tree& over, const Vocabulary& vocabulary, Problems& 
 void settle_labels(Tree& file, bool may_number, Problems& problems) {
   Tree* const timeline = file.find("timeline");
   if (timeline == nullptr || !timeline->is_list()) return;
-  std::set<std::string> seen;
+  TreeSet<std::string> seen;
   std::size_t number = 0;
   for (Tree& step : timeline->items) {
     ++number;
@@ -497,7 +496,7 @@ std::vector<std::string> params_left(const Tree& was, const Tree& is) {
   for (const Tree& old : normal_sync(was).items) {
     if (old.entries.empty()) continue;
     const Entry& mechanism = old.entries.front();
-    const auto same = std::find_if(now.items.begin(), now.items.end(), [&](const Tree& each) {
+    const auto same = algo::find_if(now.items, [&](const Tree& each) {
       return !each.entries.empty() && same_name(each.entries.front().key, mechanism.key);
     });
     if (same == now.items.end()) continue;
@@ -515,7 +514,7 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
   std::optional<Tree> value = parse_known_override(change, vocabulary, problems);
   if (!value) return;
   std::vector<std::string> path = split_at(change.path, ".");
-  if (std::find(path.begin(), path.end(), "") != path.end() || path.size() > kDepthMax) {
+  if (algo::find(path, "") != path.end() || path.size() > kDepthMax) {
     problems.add(value->mark, "`" + change.path + "` is not a valid path",
                  "a path is keys joined by dots, such as timeline.T4.after");
     return;
@@ -541,7 +540,7 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
     const auto lacks_label = [](const Tree& step) {
       return step.is_map() && step.find("label") == nullptr;
     };
-    if (steps != nullptr && std::ranges::count_if(steps->items, lacks_label) > 1) {
+    if (steps != nullptr && algo::count_if(steps->items, lacks_label) > 1) {
       problems.add(steps->mark, "these steps need labels",
                    "they are merged with those of the file by label");
       return;

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/params.hpp"
 #include "model/random.hpp"
@@ -130,7 +131,7 @@ void resolve(Tree& tree, const std::string& path, const Choose& choose, Problems
 
 std::optional<Alternatives> alternatives_of(const Tree& what, bool lists, Problems& problems,
                                             bool maps) {
-  const bool items = std::ranges::all_of(what.items, [&](const Tree& item) {
+  const bool items = algo::all_of(what.items, [&](const Tree& item) {
     return item.is_scalar() || (lists && item.is_list()) || (maps && item.is_map());
   });
   if (what.is_list() && !what.items.empty() && items) {

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
 #include "sim/scenario/parse/yaml.hpp"
@@ -84,7 +85,7 @@ bool is_other_plugin(const Entry& preset, const Tree& said) {
 // Keys end up in the order file, preset, overrides, on which the fingerprints of baselines depend.
 void put_under(Tree& file, const Tree& settings) {
   const auto is_added = [](const Entry& each) { return is_of_override(each.mark); };
-  const auto first_added = std::ranges::find_if(file.entries, is_added);
+  const auto first_added = algo::find_if(file.entries, is_added);
   Tree added = make_map({first_added, file.entries.end()});
   file.entries.erase(first_added, file.entries.end());
   for (const Entry& entry : settings.entries) {
@@ -153,11 +154,11 @@ void set_params(Tree& params, const Tree& changes) {
 
 // Once for each mechanism: a second change of it stays, and the reader says that it is there twice.
 void change_brought(std::vector<Item>& items, Problems& problems) {
-  std::set<std::string> changed;
+  TreeSet<std::string> changed;
   for (std::size_t i = 0; i < items.size();) {
     const Entry* const own = items[i].brought.empty() ? items[i].entry() : nullptr;
     const std::string name = own == nullptr ? "" : normal_name(own->key);
-    const auto preset = std::find_if(items.begin(), items.end(), [&name](const Item& each) {
+    const auto preset = algo::find_if(items, [&name](const Item& each) {
       return !name.empty() && !each.brought.empty() && each.entry() != nullptr &&
              normal_name(each.entry()->key) == name;
     });
@@ -209,7 +210,7 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
     }
     settings->erase("sync");
     const auto has_strategy = [](const Tree& each) { return each.find("replicate") != nullptr; };
-    if (has_strategy(*settings) && std::ranges::any_of(rest, has_strategy)) {
+    if (has_strategy(*settings) && algo::any_of(rest, has_strategy)) {
       problems.add(entry.mark, "`" + preset->name + "` and another preset both choose `replicate`",
                    "use one of them, or compare them with --sync A,B");
       settings->erase("replicate");
@@ -236,8 +237,8 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
 
 bool has_preset_values(const Tree& tree) {
   return (tree.mark.source != nullptr && tree.mark.source->file.starts_with(kPresetSource)) ||
-         std::ranges::any_of(tree.entries, has_preset_values, &Entry::value) ||
-         std::ranges::any_of(tree.items, has_preset_values);
+         algo::any_of(tree.entries, has_preset_values, &Entry::value) ||
+         algo::any_of(tree.items, has_preset_values);
 }
 
 std::string sync_with_presets(const Tree& file) {
@@ -246,7 +247,7 @@ std::string sync_with_presets(const Tree& file) {
     if (tree.mark.source != nullptr && tree.mark.source->file.starts_with(kPresetSource)) {
       const std::string name =
           tree.mark.source->file.substr(std::string_view(kPresetSource).size());
-      if (std::ranges::count(names, name) == 0) names.push_back(name);
+      if (algo::count(names, name) == 0) names.push_back(name);
     }
     for (const Entry& entry : tree.entries) self(self, entry.value);
     for (const Tree& item : tree.items) self(self, item);

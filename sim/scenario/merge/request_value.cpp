@@ -1,9 +1,9 @@
 #include "sim/scenario/merge/request_value.hpp"
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/scenario/merge/short_forms.hpp"
 
 namespace rejoin::sim {
@@ -28,7 +28,7 @@ template <class Merge>
 Tree merge_entries(Tree base, const Tree& over, const Merge& merge) {
   if (!is_plain_map(base) || !is_plain_map(over)) return over;
   for (const Entry& entry : over.entries) {
-    const auto old = std::ranges::find_if(
+    const auto old = algo::find_if(
         base.entries, [&entry](const Entry& each) { return same_name(each.key, entry.key); });
     if (old == base.entries.end()) {
       base.entries.push_back(entry);
@@ -45,7 +45,7 @@ Tree merge_entries(Tree base, const Tree& over, const Merge& merge) {
 bool holds_requests(std::string_view key) {
   constexpr std::array kKeys = {"ready",  "read",  "direct-read", "write",  "remove",
                                 "owners", "leave", "repaired",    "leader", "functions"};
-  return std::ranges::any_of(kKeys, [key](const char* each) { return same_name(each, key); });
+  return algo::any_of(kKeys, [key](const char* each) { return same_name(each, key); });
 }
 
 Tree merge_request(std::string_view key, Tree base, const Tree& over) {

@@ -1,8 +1,8 @@
 #include "sim/scenario/merge/short_forms.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
 #include "model/text/strings.hpp"
@@ -17,7 +17,7 @@ bool is_word(const Tree& value, std::string_view word) {
 }
 
 bool has_any(const Tree& map, std::initializer_list<std::string_view> keys) {
-  return std::ranges::any_of(keys, [&map](std::string_view key) { return map.find(key); });
+  return algo::any_of(keys, [&map](std::string_view key) { return map.find(key); });
 }
 
 // The one key for which the value stands, or an empty name.

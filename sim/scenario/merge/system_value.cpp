@@ -1,8 +1,8 @@
 #include "sim/scenario/merge/system_value.hpp"
 
-#include <algorithm>
 #include <array>
 
+#include "model/algo.hpp"
 #include "model/params.hpp"
 #include "model/system.hpp"
 #include "sim/scenario/merge/request_value.hpp"
@@ -20,8 +20,8 @@ Tree nothing_at(const Mark& mark) {
 
 void set(Tree& map, const Entry& entry) {
   const Tree* const old = map.find(entry.key);
-  const auto at = std::find_if(map.entries.begin(), map.entries.end(),
-                               [old](const Entry& each) { return &each.value == old; });
+  const auto at =
+      algo::find_if(map.entries, [old](const Entry& each) { return &each.value == old; });
   if (at != map.entries.end()) {
     *at = entry;  // with the place of its key, for complaints
   } else {
@@ -32,8 +32,8 @@ void set(Tree& map, const Entry& entry) {
 }  // namespace
 
 bool implies_program(const Tree& system) {
-  return std::ranges::any_of(std::array{"processes", "image", "per-node"},
-                             [&system](const char* key) { return system.find(key) != nullptr; });
+  return algo::any_of(std::array{"processes", "image", "per-node"},
+                      [&system](const char* key) { return system.find(key) != nullptr; });
 }
 
 Tree flat_system(const Tree& system, const Vocabulary& vocabulary) {
@@ -46,7 +46,7 @@ Tree flat_system(const Tree& system, const Vocabulary& vocabulary) {
     return names_one(out.entries.front()) ? out : system;
   }
   if (!system.is_map() || is_pick(system)) return system;
-  const auto named = std::find_if(system.entries.begin(), system.entries.end(), names_one);
+  const auto named = algo::find_if(system.entries, names_one);
   if (named == system.entries.end()) {
     if (!implies_program(system)) return system;
     out.entries = system.entries;

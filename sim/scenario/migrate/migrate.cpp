@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/lookalikes.hpp"
 #include "model/text/strings.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
@@ -173,7 +174,7 @@ void quote_keys(Tree& keys) {
 void migrate_steps(std::vector<Tree>& steps) {
   // Before steps had an origin, only the label showed that a nemesis had drawn one.
   const bool has_origins =
-      std::ranges::any_of(steps, [](const Tree& step) { return step.find("origin") != nullptr; });
+      algo::any_of(steps, [](const Tree& step) { return step.find("origin") != nullptr; });
   for (Tree& step : steps) {
     for (const char* const action :
          {"write", "overwrite", "delete", "read", "increment", "add", "discard", "workload"}) {
@@ -218,12 +219,12 @@ Tree hashed_form(Tree file) {
   }
   const auto is_added = [](const Entry& entry) { return entry.value.is_migrated; };
   migrate_file::for_each_system(file, [&](Tree& system) {
-    std::erase_if(system.entries, is_added);
+    algo::erase_if(system.entries, is_added);
     if (Tree* const params = migrate_file::machine_params_of(system))
-      std::erase_if(params->entries, is_added);
+      algo::erase_if(params->entries, is_added);
   });
   if (Tree* const limits = file.find("limits")) {
-    std::erase_if(limits->entries, is_added);
+    algo::erase_if(limits->entries, is_added);
     if (limits->is_migrated && limits->entries.empty()) file.erase("limits");
   }
   return file;
@@ -248,7 +249,7 @@ const BuiltinFile* keyed_form_of(const std::string& file) {
 
 bool gives_keys_to_model(const Tree& tree) {
   const Tree* const timeline = tree.find("timeline");
-  return timeline != nullptr && std::ranges::any_of(timeline->items, [](const Tree& step) {
+  return timeline != nullptr && algo::any_of(timeline->items, [](const Tree& step) {
            const Tree* const workload = step.find("workload");
            const auto has = [workload](std::string_view key) {
              return workload->find(key) != nullptr;

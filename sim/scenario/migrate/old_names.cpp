@@ -1,8 +1,8 @@
 #include "sim/scenario/migrate/old_names.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/text/strings.hpp"
@@ -94,8 +94,8 @@ void make_current(const std::string& below, Tree& tree, Problems& problems) {
       below, tree, [&](const std::string& where, std::string& name, Tree& value, const Tree* map) {
         if (!to_current(where, name, value) || map == nullptr) return;
         const auto is_same = [&name](const Entry& other) { return same_name(other.key, name); };
-        if (std::ranges::count_if(map->entries, is_same) == 1) return;
-        problems.add(std::ranges::find_if(map->entries, is_same)->mark,
+        if (algo::count_if(map->entries, is_same) == 1) return;
+        problems.add(algo::find_if(map->entries, is_same)->mark,
                      "`" + name + "` and `" + value.alias + "` are the same key",
                      "remove one of them");
       });
@@ -143,12 +143,11 @@ std::string hint_for_name(std::string_view name, const std::vector<std::string>&
                           std::string_view listed) {
   std::vector<std::string> both = known;
   for (const old_names::Alias& alias : old_names::kAliases) {
-    if (std::ranges::count(known, alias.current) != 0) both.emplace_back(alias.old);
+    if (algo::count(known, alias.current) != 0) both.emplace_back(alias.old);
   }
   const std::string near = nearest_name(name, both);
-  const auto* const alias = std::ranges::find(old_names::kAliases, near, &old_names::Alias::old);
-  const bool is_old =
-      alias != std::end(old_names::kAliases) && std::ranges::count(known, near) == 0;
+  const auto* const alias = algo::find(old_names::kAliases, near, &old_names::Alias::old);
+  const bool is_old = alias != std::end(old_names::kAliases) && algo::count(known, near) == 0;
   return known_hint(is_old ? alias->current : name, known, listed);
 }
 

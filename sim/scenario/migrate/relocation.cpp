@@ -1,9 +1,10 @@
 #include "sim/scenario/migrate/relocation.hpp"
 
 #include <algorithm>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/builtin.hpp"
 #include "sim/scenario/parse/on_disk.hpp"
 #include "sim/scenario/parse/path.hpp"
@@ -24,9 +25,9 @@ std::string parent_of(const std::string& path) {
 }
 
 // The words that may be paths within the folder.
-void collect_paths(const Tree& tree, std::set<std::string>& paths) {
+void collect_paths(const Tree& tree, TreeSet<std::string>& paths) {
   for (std::string word : split_at(tree.text, " ")) {
-    std::erase_if(word, [](char c) { return c == '"' || c == '\''; });
+    algo::erase_if(word, [](char c) { return c == '"' || c == '\''; });
     if (word.starts_with("/app/")) word.erase(0, 5);  // as real programs see the folder
     if (word.empty() || word.starts_with('/')) continue;
     paths.insert({word, word + ".class", word + ".py"});  // `java Node`, `python3 -m node`
@@ -53,13 +54,13 @@ void relocate(Tree& tree, const SavedFile& file, std::vector<std::string>& notes
   if (folder == nullptr || !folder->is_scalar() || folder->text.starts_with('/')) return;
   const std::string written = normal_path(file.directory + '/' + folder->text);
 
-  std::set<std::string> paths;
+  TreeSet<std::string> paths;
   collect_paths(tree, paths);
   const auto likeness = [&](const std::string& place) {
     const auto has = [&place](const std::string& path) {
       return is_on_disk(normal_path(place + '/' + path));
     };
-    return 2 * std::ranges::count_if(paths, has) + (has(file.scenario) ? 1 : 0);
+    return 2 * algo::count_if(paths, has) + (has(file.scenario) ? 1 : 0);
   };
   const auto as_written = likeness(written);
   const std::vector<std::string> places = places_for(folder->text, file);

@@ -9,6 +9,7 @@
 #include <map>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/params.hpp"
 #include "sim/scenario/parse/builtin.hpp"
 #include "sim/scenario/parse/hints/mistaken_file.hpp"
@@ -85,7 +86,7 @@ void add_builtins(const std::string& stem, bool typed, std::vector<std::string>&
   for (const std::string& file : near) on_disk.push_back(fs::path(file).stem().string());
   for (const BuiltinFile* const file : builtins_like(stem, kFilesOffered)) {
     const std::string name = fs::path(file->name).stem().string();
-    const bool known = std::find(on_disk.begin(), on_disk.end(), name) != on_disk.end();
+    const bool known = algo::find(on_disk, name) != on_disk.end();
     if (known || near.size() >= kFilesOffered || (!typed && name != stem)) continue;
     if (!on_disk.empty() && nearest_name(stem, {name, on_disk.front()}) != name) continue;
     near.push_back(typed ? short_name(*file) : full_name(*file));

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/lookalikes.hpp"
 #include "model/params.hpp"
@@ -41,7 +42,7 @@ void Tree::set(std::string_view key, Tree value) {
 }
 
 void Tree::erase(std::string_view key) {
-  std::erase_if(entries, [&](const Entry& entry) { return same_name(entry.key, key); });
+  algo::erase_if(entries, [&](const Entry& entry) { return same_name(entry.key, key); });
 }
 
 Tree make_scalar(std::string text, Mark mark) {
@@ -98,7 +99,7 @@ bool is_request(std::string_view text) {
 }
 
 bool is_label(std::string_view text) {
-  return !text.empty() && text.size() <= kLabelMax && std::ranges::all_of(text, is_name_char);
+  return !text.empty() && text.size() <= kLabelMax && algo::all_of(text, is_name_char);
 }
 
 std::string found(const Tree& tree) {
@@ -178,7 +179,7 @@ void Problems::add(const Mark& mark, std::string message, std::string hint) {
   if (const std::string odd = told_apart(mark); !odd.empty()) {
     out.hint = odd + (out.hint.empty() ? "" : "; ") + out.hint;  // it is the cause
   }
-  const bool known = std::any_of(list_.begin(), list_.end(), [&](const Diagnostic& other) {
+  const bool known = algo::any_of(list_, [&](const Diagnostic& other) {
     return other.file == out.file && other.line == out.line && other.column == out.column &&
            other.message == out.message;
   });
@@ -194,14 +195,14 @@ Diagnostics Problems::take() {
   // In the order of the text, file by file as they were first met.
   std::vector<std::string> files;
   const auto place = [&files](const Diagnostic& diagnostic) {
-    const auto at = std::find(files.begin(), files.end(), diagnostic.file);
+    const auto at = algo::find(files, diagnostic.file);
     return std::tuple(at - files.begin(), diagnostic.line, diagnostic.column);
   };
   for (const Diagnostic& diagnostic : list_) {
     if (std::get<0>(place(diagnostic)) == std::ssize(files)) files.push_back(diagnostic.file);
   }
-  std::stable_sort(list_.begin(), list_.end(),
-                   [&](const Diagnostic& a, const Diagnostic& b) { return place(a) < place(b); });
+  algo::stable_sort(list_,
+                    [&](const Diagnostic& a, const Diagnostic& b) { return place(a) < place(b); });
   if (left_out_ != 0) {
     Diagnostic more;
     more.file = list_.back().file;

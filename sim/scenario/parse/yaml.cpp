@@ -6,14 +6,13 @@
 
 #include <algorithm>
 #include <locale>
-#include <map>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 #include <utility>
 
 #include "model/params.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/builtin.hpp"
 #include "sim/scenario/parse/hints/mistaken_file.hpp"
 #include "sim/scenario/parse/hints/yaml_cause.hpp"
@@ -27,7 +26,7 @@ namespace {
 
 struct Frame {
   Tree tree;
-  std::set<std::string> keys;  // of a map, as lookups see them
+  TreeSet<std::string> keys;  // of a map, as lookups see them
   std::string key;
   Mark key_mark;
   bool key_next = true;  // of a map: the next scalar is a key
@@ -236,7 +235,7 @@ class Builder final : public YAML::EventHandler {
   Tree root_;
   std::optional<Mark> refused_;
   std::vector<Frame> frames_;
-  std::map<YAML::anchor_t, std::pair<Tree, std::size_t>> anchors_;  // and how many values
+  TreeMap<YAML::anchor_t, std::pair<Tree, std::size_t>> anchors_;  // and how many values
   std::size_t values_ = 0;
   std::size_t copied_bytes_ = 0;
   int documents_ = 0;

@@ -2,13 +2,12 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "model/diagnosis.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/tree.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
@@ -32,7 +31,7 @@ struct References {
     Mark mark;
     const Vocabulary::Plugin* fault = nullptr;
     Params params;
-    std::map<std::string, Mark, std::less<>> marks;  // of the parameters that were given
+    TreeMap<std::string, Mark> marks;  // of the parameters that were given
   };
   std::vector<Keys> keys;             // that are read or deleted, or named as in owner(KEY)
   bool are_keys_known = true;         // false if some that would be written were rejected
@@ -41,15 +40,15 @@ struct References {
   std::vector<Name> ends;             // `end: LABEL` and `when: { ended: LABEL }`
   std::vector<Name> waits;            // only the latter
   std::vector<Fault> faults;
-  std::map<std::string, Mark> settings;  // of systems
+  TreeMap<std::string, Mark> settings;  // of systems
 };
 
 struct ReadContext {
   const Tree& file;  // It is merged, and its picks are resolved.
   const Vocabulary& vocabulary;
   Problems& problems;
-  Schedule schedule{};            // It is meaningless once there is a problem.
-  std::set<std::string> notes{};  // about forms that are valid, but may be meant otherwise
+  Schedule schedule{};           // It is meaningless once there is a problem.
+  TreeSet<std::string> notes{};  // about forms that are valid, but may be meant otherwise
   std::vector<DeclaredDiagnosis> warnings{};
   std::vector<std::string> labels{};  // of the steps that others may name
   References references{};

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
 #include "sim/scenario/read/expect.hpp"
@@ -98,18 +99,21 @@ std::vector<std::string> read_invariants(ReadContext& in, const Tree& list, std:
     }
     if (plugin != nullptr) {
       out.push_back(plugin->name);
-    } else if (key == "vacuous" && (std::ranges::count(gap_names(), item.text) != 0 ||
-                                    std::ranges::count(request_names(), item.text) != 0)) {
+    } else if (key == "vacuous" && (algo::count(gap_names(), item.text) != 0 ||
+                                    algo::count(request_names(), item.text) != 0)) {
       out.push_back(item.text);
     } else if (item.is_scalar() && key == "vacuous") {
       std::vector<std::string> known = invariant_names_of(in.vocabulary);
       for (const auto& more : {names_of(in.vocabulary.faults), gap_names(), request_names()})
         known.insert(known.end(), more.begin(), more.end());
+      report_unknown_plugin(in.vocabulary, "invariant", item.text, known);
       in.problems.add(item.mark, "unknown invariant, fault or gap `" + item.text + "`",
                       hint_for_name(item.text, known, "invariants"));
     } else if (item.is_scalar()) {
+      const std::vector<std::string> known = invariant_names_of(in.vocabulary);
+      report_unknown_plugin(in.vocabulary, "invariant", item.text, known);
       in.problems.add(item.mark, "unknown invariant `" + item.text + "`",
-                      hint_for_name(item.text, invariant_names_of(in.vocabulary), "invariants"));
+                      hint_for_name(item.text, known, "invariants"));
     } else {
       wrong(in, item, key, "names of invariants");
     }
@@ -142,8 +146,8 @@ void read_expect(ReadContext& in, const Tree& expect) {
 
 std::optional<std::string> known_metric(ReadContext& in, const Mark& mark,
                                         const std::string& name) {
-  const auto known = std::find_if(in.vocabulary.metrics.begin(), in.vocabulary.metrics.end(),
-                                  [&](const std::string& each) { return same_name(each, name); });
+  const auto known = algo::find_if(in.vocabulary.metrics,
+                                   [&](const std::string& each) { return same_name(each, name); });
   if (known != in.vocabulary.metrics.end()) return *known;
   in.problems.add(mark, "unknown metric `" + name + "`",
                   known_hint(name, in.vocabulary.metrics, "metrics"));

@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/limits.hpp"
 
@@ -27,7 +28,7 @@ template <class T>
 void from_value(const ParamValue& value, T& out, const Field& field) {
   if constexpr (std::is_enum_v<T>) {
     const auto& name = std::get<std::string>(value);
-    const auto at = std::find(field.choices.begin(), field.choices.end(), name);
+    const auto at = algo::find(field.choices, name);
     CHECK_THAT(at != field.choices.end());
     out = static_cast<T>(at - field.choices.begin());
   } else if constexpr (std::is_same_v<T, std::uint32_t> || std::is_same_v<T, std::uint64_t>) {
@@ -452,7 +453,7 @@ const Field* find_field(std::string_view section, std::string_view key) {
 
 std::vector<Section> sections_within(std::string_view parent) {
   std::vector<Section> out(std::begin(kSections), std::end(kSections));
-  std::erase_if(out, [parent](const Section& each) { return each.parent != parent; });
+  algo::erase_if(out, [parent](const Section& each) { return each.parent != parent; });
   return out;
 }
 

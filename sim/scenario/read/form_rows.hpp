@@ -8,6 +8,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/timeline/timeline.hpp"
 #include "sim/scenario/read/values.hpp"
@@ -26,7 +27,7 @@ void read_into(ReadContext& in, const Entry& entry, T& out) {
   } else if constexpr (std::is_enum_v<T>) {
     const Choices names = choices_of(out);
     const auto text = read_as<std::string>(in, value, name, ParamType::choice, names);
-    if (text) out = static_cast<T>(std::find(names.begin(), names.end(), *text) - names.begin());
+    if (text) out = static_cast<T>(algo::find(names, *text) - names.begin());
   } else if constexpr (std::is_same_v<T, std::uint64_t>) {
     out = static_cast<T>(read_as<std::int64_t>(in, value, name, ParamType::integer).value_or(1));
   } else if constexpr (std::is_same_v<T, MonotonicTime>) {

@@ -1,12 +1,11 @@
 #include "sim/scenario/read/print.hpp"
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/params.hpp"
 #include "model/printable.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "model/utf8.hpp"
 #include "sim/scenario/merge/chosen_names.hpp"
 #include "sim/scenario/read/fields.hpp"
@@ -29,13 +28,12 @@ const std::vector<std::string_view> kOrder = {
 const std::vector<std::string_view> kStepOrder = {"label", "at", "after", "when"};
 
 std::size_t rank(std::string_view key, const std::vector<std::string_view>& order) {
-  const auto at =
-      std::ranges::find_if(order, [&](std::string_view each) { return same_name(each, key); });
+  const auto at = algo::find_if(order, [&](std::string_view each) { return same_name(each, key); });
   return static_cast<std::size_t>(at - order.begin());
 }
 
 void sort_keys(Tree& map, const std::vector<std::string_view>& order) {
-  std::stable_sort(map.entries.begin(), map.entries.end(), [&](const Entry& a, const Entry& b) {
+  algo::stable_sort(map.entries, [&](const Entry& a, const Entry& b) {
     return rank(a.key, order) < rank(b.key, order);
   });
 }
@@ -47,7 +45,7 @@ bool is_data(const Entry& entry) {
 
 void drop_ignored(Tree& tree, bool has_names = false) {
   if (!has_names)
-    std::erase_if(tree.entries, [](const Entry& entry) { return is_ignored(entry.key); });
+    algo::erase_if(tree.entries, [](const Entry& entry) { return is_ignored(entry.key); });
   for (Entry& entry : tree.entries) {
     if (is_data(entry)) continue;
     drop_ignored(entry.value, has_names ? is_pick(tree) : has_chosen_names(entry.key));
@@ -62,7 +60,7 @@ bool is_plain(std::string_view text) {
   }
   const auto is_word = [](char c) { return is_alnum(c) || c == '_' || c == '/' || c == '.'; };
   if (!is_word(text.front()) || text == "...") return false;
-  return std::all_of(text.begin(), text.end(), [&](char c) {
+  return algo::all_of(text, [&](char c) {
     return is_word(c) || c == '-' || c == '+' || c == '%' || c == '(' || c == ')';
   });
 }
@@ -152,7 +150,7 @@ void print_value(const Tree& tree, std::size_t indent, std::size_t used, std::st
   }
 }
 
-void collect_sources(const Tree& tree, std::set<std::string>& files, Mark& first) {
+void collect_sources(const Tree& tree, TreeSet<std::string>& files, Mark& first) {
   for (const Entry& entry : tree.entries) {
     // A step's label only says which step a later layer changes.
     if (entry.key != "label") collect_sources(entry.value, files, first);
@@ -166,7 +164,7 @@ void collect_sources(const Tree& tree, std::set<std::string>& files, Mark& first
 // A value takes one line if it fits, and all of it comes from one place.
 void print_origins(const std::string& head, const Tree& tree, std::size_t indent,
                    std::string& out) {
-  std::set<std::string> files;
+  TreeSet<std::string> files;
   Mark first;
   collect_sources(tree, files, first);
   const std::string line = std::string(indent, ' ') + head + " " + flow(tree);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/migrate/migrate.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
@@ -122,7 +123,7 @@ void read_sync(ReadContext& in, const Tree& sync) {
   if (sync.kind == Tree::Kind::null || is_pick(sync)) {
     return wrong(in, sync, "sync", "a mechanism, or none");
   }
-  std::set<std::string> seen;
+  TreeSet<std::string> seen;
   const Tree mechanisms = normal_sync(sync);
   for (const Tree& item : mechanisms.items) {
     if (!item.is_map() || item.entries.size() != 1) {
@@ -140,6 +141,7 @@ void read_sync(ReadContext& in, const Tree& sync) {
     if (plugin == nullptr) {
       const auto known =
           known_keys(in.vocabulary.mechanisms, known_keys(in.vocabulary.presets, {"none"}));
+      report_unknown_plugin(in.vocabulary, "mechanism", entry.key, known);
       in.problems.add(entry.mark, "unknown mechanism `" + entry.key + "`",
                       known_hint(entry.key, known));
       continue;

@@ -1,10 +1,10 @@
 // What can be judged only when the whole timeline has been read: keys that nobody writes,
 // operations that values do not take, ends of what is not there.
-#include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/parse/hints/respell.hpp"
 #include "sim/scenario/read/references.hpp"
@@ -20,17 +20,16 @@ void check_keys(ReadContext& in) {
   if (!in.references.are_keys_known)
     return;  // what a refused step would have written may be just these
   if (in.references.keys.empty()) return;
-  std::set<Key> written;
+  TreeSet<Key> written;
   for (const Step& step : in.schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr && makes_keys(operate->kind)) {
       written.insert(operate->keys.begin(), operate->keys.end());
     }
     const auto* const workload = std::get_if<action::Workload>(&step.action);
-    const bool writes =
-        workload != nullptr && std::ranges::any_of(workload->mix, [](const auto& each) {
-          return makes_keys(each.first) && each.second.ppm != 0;
-        });
+    const bool writes = workload != nullptr && algo::any_of(workload->mix, [](const auto& each) {
+                          return makes_keys(each.first) && each.second.ppm != 0;
+                        });
     if (writes) written.insert(workload->keys.begin(), workload->keys.end());
   }
   std::string known;  // as a sentence; made once, since there may be many
@@ -68,8 +67,8 @@ void check_faults(ReadContext& in) {
 void check_ends(ReadContext& in) {
   if (in.references.ends.empty()) return;
   const auto step_of = [&](const std::string& label) {
-    return std::find_if(in.schedule.timeline.begin(), in.schedule.timeline.end(),
-                        [&](const Step& step) { return step.label == label; });
+    return algo::find_if(in.schedule.timeline,
+                         [&](const Step& step) { return step.label == label; });
   };
   const std::string wanted = lasting_faults(in.vocabulary.faults);
   for (const References::Name& use : in.references.ends) {
@@ -90,7 +89,7 @@ void check_ends(ReadContext& in) {
   if (!in.problems.empty()) return;
   for (const References::Name& use : in.references.waits) {
     const auto& inject = std::get<action::Inject>(step_of(use.name)->action);
-    const bool ended = std::ranges::any_of(in.schedule.timeline, [&](const Step& step) {
+    const bool ended = algo::any_of(in.schedule.timeline, [&](const Step& step) {
       const auto* const end = std::get_if<action::End>(&step.action);
       return end != nullptr && end->label == use.name && !end->only_if_waiting;
     });
@@ -114,7 +113,7 @@ void check_operations(ReadContext& in) {
   const std::string names =
       join(taken, ", ", [](auto kind) { return "`" + std::string(to_name(kind)) + "`"; });
   for (const References::Operation& use : in.references.operations) {
-    if (std::find(taken.begin(), taken.end(), use.kind) != taken.end()) continue;
+    if (algo::find(taken, use.kind) != taken.end()) continue;
     in.problems.add(use.mark, "`" + std::string(to_name(use.kind)) +
                                   "` is not supported with `conflict: " + conflict->name +
                                   "`: use " + names);
@@ -132,7 +131,7 @@ void check_steps(ReadContext& in) {
 void check_sites(ReadContext& in) {
   const std::vector<std::string> known = names_of(in.schedule.topology.sites);
   for (const References::Name& use : in.references.sites) {
-    if (std::find(known.begin(), known.end(), use.name) != known.end()) continue;
+    if (algo::find(known, use.name) != known.end()) continue;
     in.problems.add(use.mark, "there is no site `" + use.name + "`",
                     known.empty() ? "the scenario has no `topology`" : known_hint(use.name, known));
   }

@@ -1,11 +1,12 @@
 #include <algorithm>
 #include <iterator>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/lookalikes.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
 #include "sim/scenario/parse/hints/bit_units.hpp"
 #include "sim/scenario/parse/hints/respell.hpp"
@@ -53,8 +54,7 @@ Tree with_node_ranges(Tree value, ParamType type) {
 }
 
 bool is_bare_number(std::string_view text) {
-  return !text.empty() &&
-         std::all_of(text.begin(), text.end(), [](char c) { return is_digit(c) || c == '.'; });
+  return !text.empty() && algo::all_of(text, [](char c) { return is_digit(c) || c == '.'; });
 }
 
 // 2 of `client-2`.
@@ -76,7 +76,7 @@ ParamText as_written(const std::string& text) {
 // A host that a set before its own has named already; null: there is none.
 const Tree* in_two_sets(const Tree& value, const ParamSpec& spec) {
   if (spec.type != ParamType::host_sets || !value.is_list()) return nullptr;
-  std::set<std::string> seen;
+  TreeSet<std::string> seen;
   for (const Tree& set : value.items) {
     for (const Tree& host : set.items) {
       if (host.is_scalar() && !seen.insert(host.text).second) return &host;
@@ -214,10 +214,10 @@ std::optional<ParamText> as_param_text(const Tree& tree) {
   if (tree.is_scalar()) return ParamText{tree.text};
   if (!tree.is_list()) return std::nullopt;
   const auto is_flat = [](const Tree& list) {
-    return list.is_list() && std::ranges::all_of(list.items, &Tree::is_scalar);
+    return list.is_list() && algo::all_of(list.items, &Tree::is_scalar);
   };
   if (is_flat(tree)) return ParamText{texts_of(tree.items, &Tree::text)};
-  if (!std::ranges::all_of(tree.items, is_flat)) return std::nullopt;
+  if (!algo::all_of(tree.items, is_flat)) return std::nullopt;
   std::vector<std::vector<std::string>> sets;
   for (const Tree& set : tree.items) sets.push_back(texts_of(set.items, &Tree::text));
   return ParamText{std::move(sets)};
@@ -274,7 +274,7 @@ void wrong(ReadContext& in, const Tree& value, std::string_view name, std::strin
 void unknown_key(ReadContext& in, const Entry& entry, std::string_view called,
                  const std::vector<std::string>& known) {
   std::string stray = hint_for_stray(entry);
-  if (stray.empty() && std::ranges::count(known, "on") != 0) stray = hint_for_true(entry.key);
+  if (stray.empty() && algo::count(known, "on") != 0) stray = hint_for_true(entry.key);
   in.problems.add(entry.mark, "unknown key `" + entry.key + "` in " + std::string(called),
                   stray.empty() ? hint_for_name(entry.key, known) : stray);
 }
@@ -308,8 +308,7 @@ std::optional<ParamValue> read_value(ReadContext& in, const Tree& given, const P
   }
   const auto hint = [&in](const Tree& written, const ParamSpec& wanted) {
     const std::vector<std::string> sites = names_of(in.schedule.topology.sites);
-    const bool is_site =
-        wanted.type == ParamType::hosts && std::ranges::count(sites, written.text) > 0;
+    const bool is_site = wanted.type == ParamType::hosts && algo::count(sites, written.text) > 0;
     return is_site ? "did you mean `zone(" + written.text + ")`?" : hint_for(written, wanted);
   };
   if (const Tree* const twice = in_two_sets(value, spec)) {
@@ -399,9 +398,8 @@ std::optional<Address> read_address(ReadContext& in, const Tree& value, std::str
   return Address(node->value);
 }
 
-std::map<std::string, Mark, std::less<>> marks_of(const Tree& value,
-                                                  const Vocabulary::Plugin& plugin) {
-  std::map<std::string, Mark, std::less<>> out;
+TreeMap<std::string, Mark> marks_of(const Tree& value, const Vocabulary::Plugin& plugin) {
+  TreeMap<std::string, Mark> out;
   for (const ParamSpec& spec : plugin.params) {
     if (const Tree* const given = value.find(spec.name)) out.emplace(spec.name, given->mark);
   }
@@ -413,7 +411,7 @@ std::map<std::string, Mark, std::less<>> marks_of(const Tree& value,
 Params read_params(ReadContext& in, const Tree& value, const Vocabulary::Plugin& plugin,
                    const Mark& name, bool first_alone) {
   Params out = default_params(plugin.params);
-  std::set<std::string_view> given;
+  TreeSet<std::string_view> given;
   const auto read = [&](const Tree& text, const ParamSpec& spec) {
     const auto odd = spec.type == ParamType::text && text.is_scalar() && !text.quoted
                          ? find_lookalike(text.text)

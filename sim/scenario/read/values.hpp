@@ -2,13 +2,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/read/context.hpp"
 #include "sim/scenario/read/fields.hpp"
 
@@ -44,8 +44,8 @@ template <class T>
 [[nodiscard]] std::optional<Address> read_address(ReadContext& in, const Tree& value,
                                                   std::string_view name);
 // Where the parameters stand, by their names as the plugin has them.
-[[nodiscard]] std::map<std::string, Mark, std::less<>> marks_of(const Tree& value,
-                                                                const Vocabulary::Plugin& plugin);
+[[nodiscard]] TreeMap<std::string, Mark> marks_of(const Tree& value,
+                                                  const Vocabulary::Plugin& plugin);
 [[nodiscard]] Params read_params(ReadContext& in, const Tree& value,
                                  const Vocabulary::Plugin& plugin, const Mark& name,
                                  bool first_alone);

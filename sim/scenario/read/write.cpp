@@ -6,6 +6,7 @@
 #include "model/outside.hpp"
 #include "model/params.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/migrate/migrate.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
@@ -57,7 +58,7 @@ Tree texts_tree(const std::vector<std::string>& texts) {
   return out;
 }
 
-Tree texts_tree(const std::map<std::string, std::string>& texts) {
+Tree texts_tree(const TreeMap<std::string, std::string>& texts) {
   Tree out = make_map({});
   for (const auto& [name, text] : texts) {
     out.entries.push_back({name, {}, make_scalar(text)});

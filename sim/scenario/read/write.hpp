@@ -3,13 +3,13 @@
 // Saved searches and baselines are identified by hashes of this output, so it must stay the same.
 #pragma once
 
-#include <map>
 #include <string>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "sim/scenario/parse/tree.hpp"
 #include "sim/scenario/read/form.hpp"
@@ -22,7 +22,7 @@ namespace rejoin::sim {
 // In quotes. An empty text gives a null tree.
 [[nodiscard]] Tree text_tree(const std::string& text);
 [[nodiscard]] Tree texts_tree(const std::vector<std::string>& texts);
-[[nodiscard]] Tree texts_tree(const std::map<std::string, std::string>& texts);
+[[nodiscard]] Tree texts_tree(const TreeMap<std::string, std::string>& texts);
 [[nodiscard]] Tree tree_of(Duration duration);
 [[nodiscard]] Tree tree_of(const ParamValue& value);
 [[nodiscard]] Tree tree_of(const Params& params);

@@ -1,11 +1,12 @@
 #include "sim/scenario/schema/schema.hpp"
 
 #include <algorithm>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/distribution.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/read/checkup/story.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
@@ -31,7 +32,7 @@ using schema::one_of;
 using schema::ref;
 using Properties = std::vector<std::pair<std::string, Json>>;
 // By the names that forms give them in `takes`.
-using Types = std::map<std::string, Json>;
+using Types = TreeMap<std::string, Json>;
 
 Json string_type() {
   return {{"type", "string"}};
@@ -313,7 +314,7 @@ Json expect(const Vocabulary& vocabulary, Types& types) {
   for (std::string& gap : gap_names()) vacuous.push_back(std::move(gap));
   for (const auto& fault : vocabulary.faults) vacuous.push_back(fault.name);
   for (const std::string& name : request_names()) {
-    if (std::ranges::count(vacuous, name) == 0) vacuous.push_back(name);
+    if (algo::count(vacuous, name) == 0) vacuous.push_back(name);
   }
   types["invariants"] = one_or_list(one_of(invariant_names(vocabulary)));
   types["invariants-or-faults"] = one_or_list(one_of(std::move(vacuous)));
@@ -457,7 +458,7 @@ Json step(const Vocabulary& vocabulary, Types& types) {
   const std::vector<std::string> not_faults = actions;
   for (const auto& fault : vocabulary.faults) {
     // `remove` is also the key that drops an inherited step.
-    const auto shared = std::ranges::find(keys, fault.name, &Properties::value_type::first);
+    const auto shared = algo::find(keys, fault.name, &Properties::value_type::first);
     if (shared == keys.end()) {
       keys.emplace_back(fault.name, of_fault(fault));
     } else {
@@ -569,7 +570,7 @@ std::string json_schema(const Vocabulary& vocabulary) {
   const Properties options = fields_of("", vocabulary, types);
   // They stand after the keys that say what the file is.
   Properties keys = with_rows(kFileForm, types);
-  keys.insert(std::ranges::find(keys, "topology", &Properties::value_type::first), options.begin(),
+  keys.insert(algo::find(keys, "topology", &Properties::value_type::first), options.begin(),
               options.end());
 
   Json out = {{"$schema", "http://json-schema.org/draft-07/schema#"},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "model/roles.hpp"
 #include "sim/kernel/network/network.hpp"
@@ -31,11 +32,10 @@ bool names_clients(const Step& step) {
   const auto is_of_clients = [](const Selector& each) {
     return each.kind == Selector::Kind::client || each.kind == Selector::Kind::clients;
   };
-  return std::ranges::any_of(
-      std::get<action::Inject>(step.action).params.all(), [&](const auto& param) {
-        const auto* const hosts = std::get_if<Selectors>(&param.second);
-        return hosts != nullptr && std::ranges::any_of(*hosts, is_of_clients);
-      });
+  return algo::any_of(std::get<action::Inject>(step.action).params.all(), [&](const auto& param) {
+    const auto* const hosts = std::get_if<Selectors>(&param.second);
+    return hosts != nullptr && algo::any_of(*hosts, is_of_clients);
+  });
 }
 
 bool is_majority(const RunView& run, const std::vector<NodeId>& nodes) {
@@ -45,7 +45,7 @@ bool is_majority(const RunView& run, const std::vector<NodeId>& nodes) {
   for (const Role& role : run.schedule.cluster.roles) sizes.push_back(role.nodes);
   if (sizes.empty()) sizes.push_back(run.schedule.cluster.nodes);
   NodeId node;
-  return std::ranges::all_of(sizes, [&](std::uint32_t size) {
+  return algo::all_of(sizes, [&](std::uint32_t size) {
     int lead = 0;
     for (std::uint32_t i = 0; i < size; ++i) {
       node = node.next();
@@ -91,7 +91,7 @@ void Disturbances::on_injected(const Step& step, const Injection& injection, boo
       fault.injection.hosts.push_back(kernel_.address_of(node));
   }
   fault.has_reach &= !is_order(spec, traits);
-  std::erase_if(recent_, [now](const Fault& each) { return now - *each.ended > kAftereffect; });
+  algo::erase_if(recent_, [now](const Fault& each) { return now - *each.ended > kAftereffect; });
   fault.state = state_of(fault);
   if (fault.state == State::counts) restart_for(fault, present_before_);
   if (!lasts) fault.ended = now;
@@ -104,7 +104,7 @@ void Disturbances::on_ended(const std::string& label) {
   (void)review();
   const MonotonicTime now = kernel_.now();
   const auto found =
-      std::ranges::find_if(in_force_, [&](const Fault& each) { return each.fact.label == label; });
+      algo::find_if(in_force_, [&](const Fault& each) { return each.fact.label == label; });
   if (found == in_force_.end()) {
     last_event_ = std::max(last_event_, now);
     return;
@@ -137,7 +137,7 @@ void Disturbances::on_process(NodeId node, bool has_started) {
     return each.state == State::counts && is_pause(each.fact.traits) &&
            contains(each.fact.nodes, node);
   };
-  if (!has_started && std::ranges::any_of(in_force_, holds_it)) return;
+  if (!has_started && algo::any_of(in_force_, holds_it)) return;
   // Without a fault, every node is present, which saves a list for each start in a large cluster.
   if (!has_had_fault_ && has_started) return restart(/*also_stated_bounds=*/true);
   const std::vector<NodeId> present = present_nodes(node);
@@ -146,7 +146,7 @@ void Disturbances::on_process(NodeId node, bool has_started) {
   const auto impairs_it = [&](const Fault& each) {
     return each.state == State::counts && contains(gray_nodes(each), node);
   };
-  restart(std::ranges::none_of(in_force_, impairs_it) &&
+  restart(algo::none_of(in_force_, impairs_it) &&
           contains(without_bystanders(present, {node}), node));
 }
 
@@ -232,8 +232,7 @@ std::vector<NodeId> Disturbances::gray_nodes(const Fault& fault) const {
 }
 
 bool Disturbances::has_cuts() const {
-  return std::ranges::any_of(in_force_,
-                             [](const Fault& each) { return each.fact.traits.ended_by_heal; });
+  return algo::any_of(in_force_, [](const Fault& each) { return each.fact.traits.ended_by_heal; });
 }
 
 std::vector<NodeId> Disturbances::present_nodes(NodeId also) const {
@@ -247,7 +246,7 @@ std::vector<NodeId> Disturbances::present_nodes(NodeId also) const {
     const bool is_outage = traits.is_outage && each.state == State::counts;
     if (traits.ended_by_heal) are_cuts_steady &= is_outage;
     if (!is_outage || !is_pause(traits)) continue;
-    std::erase_if(running, [&](NodeId id) { return id != also && contains(each.fact.nodes, id); });
+    algo::erase_if(running, [&](NodeId id) { return id != also && contains(each.fact.nodes, id); });
   }
   return are_cuts_steady ? majority_side(std::move(running)) : running;
 }
@@ -297,19 +296,19 @@ std::vector<NodeId> Disturbances::without_bystanders(std::vector<NodeId> present
   // that a repair copies from.
   const auto repairs = [&world](NodeId node) { return !world.node(node).repairing.empty(); };
   if (suspects.empty() || !world.system().has_node_options || options.coordinator.sloppy ||
-      !options.raft.pre_vote || std::ranges::any_of(present, repairs))
+      !options.raft.pre_vote || algo::any_of(present, repairs))
     return present;
   std::vector<NodeId> needed = present;
-  std::erase_if(needed, [&](NodeId node) {
+  algo::erase_if(needed, [&](NodeId node) {
     return contains(suspects, node) && node != world.leader() && !world.map().names(node) &&
-           std::ranges::count(world.map().moves, node, &Move::to) == 0;
+           algo::count(world.map().moves, node, &Move::to) == 0;
   });
   std::vector<NodeId> steady = needed;
   for (const Fault& each : in_force_) {
     if (each.state != State::counts || !affects(each, needed)) continue;
     const std::vector<NodeId> gray = gray_nodes(each);
     const std::vector<NodeId>& impaired = gray.empty() ? each.fact.nodes : gray;
-    std::erase_if(steady, [&](NodeId node) { return contains(impaired, node); });
+    algo::erase_if(steady, [&](NodeId node) { return contains(impaired, node); });
   }
   return contains(steady, world.leader()) && is_majority(run_, steady) ? needed : present;
 }
@@ -328,9 +327,9 @@ std::vector<Disturbances::Obstacle> Disturbances::obstacles() const {
       // A node in a crash loop is not absent between two starts.
       const auto comes_back = [this](NodeId node) { return contains(present_nodes(node), node); };
       const auto& claims = Faults::find(each.fact.fault)->claims;
-      const bool cycles = std::ranges::count(claims, Hold::cycles, &Claim::hold) != 0;
+      const bool cycles = algo::count(claims, Hold::cycles, &Claim::hold) != 0;
       const bool is_light_loss = is_minor && each.injection.magnitude->cut == Duration::zero();
-      if (affects(each, present) || (cycles && std::ranges::any_of(each.fact.nodes, comes_back)))
+      if (affects(each, present) || (cycles && algo::any_of(each.fact.nodes, comes_back)))
         out.push_back(
             {is_light_loss ? Obstacle::Kind::light_loss : Obstacle::Kind::gray, gray_nodes(each)});
     } else if (is_pause(traits) && (!each.fact.nodes.empty() || affects(each, present))) {

@@ -15,9 +15,9 @@
 
 #include <functional>
 #include <optional>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/system/health/tolerance.hpp"
 #include "sim/system/observer.hpp"
@@ -93,7 +93,7 @@ class Disturbances {
   std::vector<NodeId> present_before_;  // the injection of `announced_`
   std::vector<Fault> in_force_;
   std::vector<Fault> recent_;  // minor faults that have just ended
-  std::set<ClientId> active_clients_;
+  TreeSet<ClientId> active_clients_;
   Duration added_round_trip_{};
   MonotonicTime last_event_{};
   MonotonicTime since_{};

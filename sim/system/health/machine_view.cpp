@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/records/node_list.hpp"
 #include "model/roles.hpp"
 #include "sim/faults/fault.hpp"
@@ -65,7 +66,7 @@ void MachineView::on_injected(const Step& step, const std::string& /*says*/,
   // The shadow state already shows which processes such a fault has killed.
   const bool only_kills =
       traits.is_outage && !traits.ended_by_heal &&
-      std::ranges::count(Faults::find(announced_.fault)->claims, Hold::kills, &Claim::hold) != 0;
+      algo::count(Faults::find(announced_.fault)->claims, Hold::kills, &Claim::hold) != 0;
   if (!traits.is_outage && names_clients(step)) announced_.nodes.clear();
   const bool lasts =
       injection.end && !traits.only_notifies && !traits.ended_by_start && !only_kills;
@@ -116,7 +117,7 @@ tl::expected<HealthyCore, const Excuse*> MachineView::find_core(Gray gray) const
   const std::vector<NodeId>& running = *unimpaired;
   const auto neighbors_of = [&](NodeId node) {
     std::vector<NodeId> out = running;
-    std::erase_if(out, [&](NodeId other) {
+    algo::erase_if(out, [&](NodeId other) {
       return !are_connected(kernel_.address_of(node), kernel_.address_of(other));
     });
     return out;
@@ -124,14 +125,14 @@ tl::expected<HealthyCore, const Excuse*> MachineView::find_core(Gray gray) const
   for (const NodeId first : running) {
     const std::vector<NodeId> side = neighbors_of(first);
     HealthyCore out = dated({.nodes = side});
-    std::erase_if(out.nodes, [this](NodeId node) { return !world_.node(node).member; });
+    algo::erase_if(out.nodes, [this](NodeId node) { return !world_.node(node).member; });
     if (!is_majority({schedule_, kernel_, world_}, out.nodes)) continue;
     for (const NodeId node : out.nodes) {
       if (disturbances_.has_cuts() && neighbors_of(node) != side)
         return tl::unexpected(&excuse::kPartialPartition);
       out.since = std::max(out.since, world_.node(node).member_since);
       out.healthy_since = std::max(out.healthy_since, world_.node(node).member_since);
-      out.hears_outsider |= std::ranges::any_of(running, [&](NodeId other) {
+      out.hears_outsider |= algo::any_of(running, [&](NodeId other) {
         return !std::ranges::binary_search(side, other) &&
                !kernel_.network().is_cut(kernel_.address_of(other), kernel_.address_of(node));
       });
@@ -187,7 +188,7 @@ TimeBound MachineView::time_to_elect() const {
   // A node that has moved may be found only at its next request to join: it need not know that it
   // is a voter, and the others may have moved too.
   const MembershipOptions& membership = schedule_.node.membership;
-  const bool must_search = std::ranges::any_of(core().nodes, [this](NodeId node) {
+  const bool must_search = algo::any_of(core().nodes, [this](NodeId node) {
     const Address address = kernel_.address_of(node);
     const auto published = published_.find(address);
     return address != Address(node.value) &&
@@ -217,7 +218,7 @@ const Excuse* MachineView::why_unreachable(ClientId client, const HealthyCore& f
   const auto is_reached = [&](NodeId node) {
     return are_connected(kernel_.address_of(client), kernel_.address_of(node));
   };
-  return std::ranges::all_of(from.nodes, is_reached) ? from.excuse : &excuse::kClientCutOff;
+  return algo::all_of(from.nodes, is_reached) ? from.excuse : &excuse::kClientCutOff;
 }
 
 NodeId MachineView::node_at(Address address) const {

@@ -3,10 +3,10 @@
 // own timeouts overrides the time bounds.
 #pragma once
 
-#include <map>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/machines.hpp"
 #include "sim/system/health/disturbances.hpp"
 #include "sim/system/health/fault_spans.hpp"
@@ -71,7 +71,7 @@ class MachineView : public Machines, public RunObserver {
   fact::FaultInjected announced_;
   mutable Disturbances disturbances_;  // A fault can begin to count without any fact.
   FaultSpans spans_;
-  std::map<Address, MonotonicTime> published_;  // when the cluster committed each new address
+  TreeMap<Address, MonotonicTime> published_;  // when the cluster committed each new address
   bool is_rolled_back_ = false;
   mutable ClientWatcher* watcher_ = nullptr;
   mutable std::optional<HealthyCore> core_;               // until something changes

@@ -1,4 +1,5 @@
 #include "sim/system/measures/convergence.hpp"
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 
 #include <algorithm>
@@ -26,7 +27,7 @@ void Convergence::on_fault(MonotonicTime at, const Fact& fact) {
 }
 
 bool Convergence::is_ended_by_scenario(std::string_view label) const {
-  return std::ranges::any_of(schedule_.timeline, [label](const Step& step) {
+  return algo::any_of(schedule_.timeline, [label](const Step& step) {
     if (const auto* end = std::get_if<action::End>(&step.action)) return end->label == label;
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     return inject != nullptr && inject->lasts.has_value() && step.label == label;

@@ -11,12 +11,12 @@
 // Not here: whether the replicas agree at the end.
 #pragma once
 
-#include <set>
 #include <string_view>
 
 #include "model/facts.hpp"
 #include "model/schedule.hpp"
 #include "model/time.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -55,8 +55,8 @@ class Convergence {
   [[nodiscard]] bool is_ended_by_scenario(std::string_view label) const;
 
   const Schedule& schedule_;
-  std::set<std::string_view> healable_;  // labels of the faults that the next `heal` ends
-  std::set<std::string_view> healed_;
+  TreeSet<std::string_view> healable_;  // labels of the faults that the next `heal` ends
+  TreeSet<std::string_view> healed_;
   MonotonicTime injected_{};  // the last FaultInjected, which may have touched nothing
   MonotonicTime last_fault_{};
   MonotonicTime recovery_{};  // when the recovery phase ended a fault

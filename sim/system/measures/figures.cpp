@@ -4,6 +4,8 @@
 #include <functional>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/transport.hpp"
 
 namespace rejoin::sim {
@@ -17,7 +19,7 @@ bool is_answered(const Operation& operation) {
 }
 
 Duration covered(std::vector<std::pair<MonotonicTime, MonotonicTime>> intervals) {
-  std::stable_sort(intervals.begin(), intervals.end());
+  algo::stable_sort(intervals);
   Duration out{};
   MonotonicTime reached{};
   for (const auto& [begin, until] : intervals) {
@@ -85,18 +87,18 @@ void ClientFigures::add_outage(const Operation& operation, MonotonicTime until, 
   if (from < until) outages_.emplace_back(from, until);
 }
 
-std::map<std::string, Figure> ClientFigures::finish(
-    const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
+TreeMap<std::string, Figure> ClientFigures::finish(
+    const std::vector<Operation>& history, const TreeMap<RequestId, MonotonicTime>& given_up,
     MonotonicTime end, CostDetails& details) && {
   std::vector<std::reference_wrapper<const Operation>> ordered(history.begin(), history.end());
-  std::ranges::stable_sort(ordered, {},
-                           [](const Operation& each) { return std::pair(each.invoked, each.id); });
+  algo::stable_sort(ordered, {},
+                    [](const Operation& each) { return std::pair(each.invoked, each.id); });
   for (const Operation& operation : ordered) {
     const auto gave_up = given_up.find(operation.id);
     const bool is_given_up = gave_up != given_up.end();
     add(operation, operation.returned.value_or(is_given_up ? gave_up->second : end), is_given_up);
   }
-  std::map<std::string, Figure> out;
+  TreeMap<std::string, Figure> out;
   for (const std::size_t percent : {50U, 99U}) {
     const std::string ending = "_latency_p" + std::to_string(percent) + "_ns";
     reads_.report("read" + ending, percent, out, details);

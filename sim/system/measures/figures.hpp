@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -14,6 +13,7 @@
 
 #include "model/history.hpp"
 #include "model/records/cost_details.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -48,8 +48,8 @@ class ClientFigures {
  public:
   // `until`: when it returned, was given up, or the run ended.
   void add(const Operation& operation, MonotonicTime until, bool is_given_up);
-  [[nodiscard]] std::map<std::string, std::optional<std::int64_t>> finish(
-      const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
+  [[nodiscard]] TreeMap<std::string, std::optional<std::int64_t>> finish(
+      const std::vector<Operation>& history, const TreeMap<RequestId, MonotonicTime>& given_up,
       MonotonicTime end, CostDetails& details) &&;
 
  private:
@@ -57,7 +57,7 @@ class ClientFigures {
 
   Latencies reads_;
   Latencies writes_;
-  std::map<std::pair<ClientId, std::string>, MonotonicTime> failing_since_;  // by client and step
+  TreeMap<std::pair<ClientId, std::string>, MonotonicTime> failing_since_;  // by client and step
   std::vector<std::pair<MonotonicTime, MonotonicTime>> outages_;
   MonotonicTime first_ = kForever;
   MonotonicTime last_{};

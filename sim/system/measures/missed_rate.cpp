@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/listing.hpp"
 #include "model/text/amounts.hpp"
@@ -47,7 +48,7 @@ void report_missed_rate(const Schedule& schedule, const Step& step, const Missed
 }
 
 bool RateWatch::is_needed_by(const Schedule& schedule) {
-  return std::ranges::any_of(schedule.timeline, workload_with_rate);
+  return algo::any_of(schedule.timeline, workload_with_rate);
 }
 
 FactSet RateWatch::interests() const {

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 
 namespace rejoin::sim {
@@ -44,7 +44,7 @@ class RateWatch final : public RunObserver {
   };
   struct Tally {
     MonotonicTime started{};
-    std::map<OperationKind, Served> served{};
+    TreeMap<OperationKind, Served> served{};
     // The operations that were served before the first fault, and the sum of their latencies.
     std::int64_t undisturbed = 0;
     Duration undisturbed_time{};
@@ -58,7 +58,7 @@ class RateWatch final : public RunObserver {
 
   RunView run_;
   RunRecord& record_;
-  std::map<std::string_view, Tally> tallies_;  // by label
+  TreeMap<std::string_view, Tally> tallies_;  // by label
   bool has_seen_fault_ = false;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 
 namespace rejoin::sim {
@@ -40,7 +41,7 @@ Traffic idle_traffic(const TrafficLog& log, MonotonicTime from, MonotonicTime un
   std::vector<Traffic> parts;
   for (std::int64_t i = 0; i < count; ++i)
     parts.push_back(traffic_between(log, until - (i + 1) * length, until - i * length));
-  std::ranges::stable_sort(parts, {}, [](const Traffic& each) { return each.over(1s); });
+  algo::stable_sort(parts, {}, [](const Traffic& each) { return each.over(1s); });
   Traffic out;
   for (const Traffic& each : parts) {
     if (each.over(1s) > 3 * parts[(parts.size() - 1) / 2].over(1s)) break;

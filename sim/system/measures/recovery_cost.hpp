@@ -10,13 +10,13 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "model/records/ledger.hpp"
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/traffic_log.hpp"
 #include "sim/system/measures/convergence.hpp"
 #include "sim/system/observer.hpp"
@@ -87,7 +87,7 @@ class RecoveryCost final : public RunObserver {
   TrafficLog traffic_;
   std::function<void()> listener_;
   MonotonicTime first_fault_ = kForever;
-  std::map<MonotonicTime, Sample> at_faults_;
+  TreeMap<MonotonicTime, Sample> at_faults_;
   Sample at_repair_;
   std::uint64_t begun_ = 0;
   std::uint64_t open_ = 0;

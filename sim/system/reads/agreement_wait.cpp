@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <memory>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/kernel/network/network.hpp"
 
@@ -23,7 +24,7 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
         began_(source.now()),
         deadline_(began_ + source.schedule().limits.settle) {
     out_.by_key = std::move(goal_.known);
-    std::erase_if(keys_, [this](const Key& key) { return out_.by_key.contains(key); });
+    algo::erase_if(keys_, [this](const Key& key) { return out_.by_key.contains(key); });
   }
 
   void go_on() {
@@ -141,11 +142,11 @@ class AgreementWait : public std::enable_shared_from_this<AgreementWait> {
   ReplicaReads out_;
   std::size_t next_ = 0;
   std::size_t in_a_row_ = 0;
-  std::set<std::size_t> unsettled_;  // positions in keys_
+  TreeSet<std::size_t> unsettled_;  // positions in keys_
   bool is_last_pass_ = false;
   int confirmed_losses_ = 0;
   bool has_refuted_loss_ = false;
-  std::map<NodeId, int> timeouts_;
+  TreeMap<NodeId, int> timeouts_;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/system/reads/agreement_wait.hpp"
 
@@ -61,9 +62,9 @@ ConvergenceWatch::Result ConvergenceWatch::assess(const Key& key, const CopyRead
   const ReplicaCensus census = source_.census();
   const KeyState state = state_of_key(key, reads, census, world);
   const bool have_all_answered =
-      !state.answers.empty() && std::ranges::all_of(state.unread, &CopyRead::disowns);
+      !state.answers.empty() && algo::all_of(state.unread, &CopyRead::disowns);
   if (world.history_of(key)->writes.back().invoked >= fault_) {
-    const bool is_behind = std::ranges::any_of(state.answers, [&](const Operation* each) {
+    const bool is_behind = algo::any_of(state.answers, [&](const Operation* each) {
       return world.missed_write(key, each->observed, fault_) != nullptr;
     });
     // While a write is under way, the owners have to differ.

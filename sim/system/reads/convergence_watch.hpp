@@ -11,11 +11,11 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "model/run_record.hpp"
+#include "model/tree_map.hpp"
 #include "sim/system/measures/recovery_cost.hpp"
 #include "sim/system/reads/copy_source.hpp"
 
@@ -60,7 +60,7 @@ class ConvergenceWatch {
   std::size_t next_ = 0;
   std::size_t in_a_row_ = 0;
   bool was_behind_ = false;
-  std::map<Key, std::vector<NodeId>> owners_;
+  TreeMap<Key, std::vector<NodeId>> owners_;
   // The results of the last pass.
   bool is_last_pass_ = false;
   std::int64_t unrepaired_ = 0;

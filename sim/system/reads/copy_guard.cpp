@@ -1,7 +1,6 @@
 #include "sim/system/reads/copy_guard.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/system/reads/agreement_wait.hpp"
 
@@ -18,7 +17,7 @@ void CopyGuard::on_agreement() {
 }
 
 bool CopyGuard::is_node_leaving() const {
-  return std::ranges::any_of(departures_, [this](const Injection& each) {
+  return algo::any_of(departures_, [this](const Injection& each) {
     return done_by(each, source_.kernel()) < each.touched;
   });
 }
@@ -27,7 +26,7 @@ void CopyGuard::look() {
   const World& world = source_.world();
   if (is_node_leaving()) return retry(100ms, "another node was still leaving");
   unproven_ = keys_to_read(world);
-  std::erase_if(unproven_, [this](const Key& key) { return is_proven(key); });
+  algo::erase_if(unproven_, [this](const Key& key) { return is_proven(key); });
   if (!unproven_.empty()) return check_next();
   world.open_operations() == 0 ? finish({}) : retry(5ms, "clients always had an operation open");
 }
@@ -41,7 +40,7 @@ void CopyGuard::check_next(int attempt) {
                    : source_.after(0ns, [this] { look(); });
   }
   std::vector<NodeId> others = source_.replicas();
-  std::erase_if(others, [this](NodeId node) { return is_victim(node); });
+  algo::erase_if(others, [this](NodeId node) { return is_victim(node); });
   source_.read_key(unproven_.back(), others, [this, attempt](const CopyReads& reads) {
     const Key key = unproven_.back();
     if (prove(key, reads)) {
@@ -49,7 +48,7 @@ void CopyGuard::check_next(int attempt) {
       return check_next();
     }
     // Background traffic can make an answer look forwarded.
-    const bool is_doubtful = std::ranges::any_of(
+    const bool is_doubtful = algo::any_of(
         reads, [](const CopyRead& each) { return is_answered_read(each.read) && !each.is_alone; });
     if (is_doubtful && attempt < kAttemptsMax)
       return source_.after(1ms, [this, attempt] { check_next(attempt + 1); });
@@ -76,17 +75,15 @@ bool CopyGuard::prove(const Key& key, const CopyReads& reads) {
     return each.is_alone && is_answered_read(each.read) &&
            write_missed_by(each.read, world) == nullptr;
   };
-  auto holder = std::ranges::find_if(reads, [&](const CopyRead& each) {
+  auto holder = algo::find_if(reads, [&](const CopyRead& each) {
     return is_current(each) && each.read.result == ResultKind::value;
   });
   if (holder == reads.end()) {
     const bool have_all_answered =
-        std::ranges::all_of(source_.census().down,
-                            [this](NodeId node) { return is_victim(node); }) &&
-        std::ranges::all_of(reads,
-                            [&](const CopyRead& each) { return each.disowns || is_current(each); });
+        algo::all_of(source_.census().down, [this](NodeId node) { return is_victim(node); }) &&
+        algo::all_of(reads, [&](const CopyRead& each) { return each.disowns || is_current(each); });
     if (have_all_answered || agreed_[key] == acknowledged)
-      holder = std::ranges::find_if(reads, is_current);
+      holder = algo::find_if(reads, is_current);
   }
   if (holder == reads.end()) return false;
   proofs_[key] = {acknowledged, holder->read.via, world.node(holder->read.via).starts};
@@ -94,7 +91,7 @@ bool CopyGuard::prove(const Key& key, const CopyReads& reads) {
 }
 
 bool CopyGuard::is_victim(NodeId node) const {
-  return std::ranges::count(requests_.front().victims, node) != 0;
+  return algo::count(requests_.front().victims, node) != 0;
 }
 
 void CopyGuard::retry(Duration delay, const std::string& obstacle) {

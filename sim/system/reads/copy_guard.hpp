@@ -11,9 +11,9 @@
 
 #include <deque>
 #include <functional>
-#include <map>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/system/reads/copy_source.hpp"
 
@@ -57,9 +57,9 @@ class CopyGuard {
   std::deque<Request> requests_;  // The first is at work.
   std::vector<Injection> departures_;
   std::vector<Key> unproven_;
-  std::map<Key, Proof> proofs_;
-  bool is_outdated_ = false;           // The proofs have to be made again once they are complete.
-  std::map<Key, std::size_t> agreed_;  // as Proof::acknowledged
+  TreeMap<Key, Proof> proofs_;
+  bool is_outdated_ = false;          // The proofs have to be made again once they are complete.
+  TreeMap<Key, std::size_t> agreed_;  // as Proof::acknowledged
 };
 
 }  // namespace rejoin::sim

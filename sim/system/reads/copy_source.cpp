@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/roles.hpp"
 #include "model/value_name.hpp"
@@ -56,20 +57,20 @@ void CopySource::take_answer(const SystemAnswer& answer, bool is_alone, CopyRead
 
 std::vector<NodeId> CopySource::replicas() const {
   std::vector<NodeId> out = nodes_that(schedule().cluster, &Role::holds_data);
-  std::erase_if(out, [this](NodeId node) { return !world().node(node).up; });
+  algo::erase_if(out, [this](NodeId node) { return !world().node(node).up; });
   return out;
 }
 
 std::vector<NodeId> CopySource::members() const {
   std::vector<NodeId> out = nodes_that(schedule().cluster, &Role::holds_data);
-  std::erase_if(out, [this](NodeId node) { return kernel().is_spare(kernel().address_of(node)); });
+  algo::erase_if(out, [this](NodeId node) { return kernel().is_spare(kernel().address_of(node)); });
   return out;
 }
 
 ReplicaCensus CopySource::census() const {
   ReplicaCensus out{.down = members(), .has_faults = run_.has_faults()};
   out.copies = std::min(schedule().cluster.copies, static_cast<std::uint32_t>(out.down.size()));
-  std::erase_if(out.down, [this](NodeId node) { return world().node(node).up; });
+  algo::erase_if(out.down, [this](NodeId node) { return world().node(node).up; });
   return out;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -59,18 +60,18 @@ void ReplicaReader::find_owners(std::vector<Key> keys, const std::function<void(
   if (keys.empty()) return done();
   const Key key = keys.back();
   keys.pop_back();
-  source_->ask_for_owners(
-      key, source_->replicas(), [this, key, keys, done](const CopyReads& reads) {
-        std::ptrdiff_t most = 0;
-        owners_[key].clear();
-        for (const CopyRead& each : reads) {
-          const auto votes = std::ranges::count(reads, each.owners, &CopyRead::owners);
-          if (!each.owners || votes <= most) continue;
-          most = votes;
-          owners_[key] = *each.owners;
-        }
-        find_owners(keys, done);
-      });
+  source_->ask_for_owners(key, source_->replicas(),
+                          [this, key, keys, done](const CopyReads& reads) {
+                            std::ptrdiff_t most = 0;
+                            owners_[key].clear();
+                            for (const CopyRead& each : reads) {
+                              const auto votes = algo::count(reads, each.owners, &CopyRead::owners);
+                              if (!each.owners || votes <= most) continue;
+                              most = votes;
+                              owners_[key] = *each.owners;
+                            }
+                            find_owners(keys, done);
+                          });
 }
 
 void ReplicaReader::read_copies(CopyProbe& probe, const std::function<void()>& done) {
@@ -96,17 +97,16 @@ void ReplicaReader::converge(const std::function<void(bool)>& done) {
   const auto is_reached = [this](const KeyState& state) {
     if (state.is_settled || checks_replicas() || schedule_.cluster.copies != 0)
       return state.is_settled;
-    return !state.answers.empty() &&
-           std::ranges::all_of(state.answers, [&state](const Operation* each) {
-             return each->value == state.answers.front()->value;
-           });
+    return !state.answers.empty() && algo::all_of(state.answers, [&state](const Operation* each) {
+      return each->value == state.answers.front()->value;
+    });
   };
   ConvergenceGoal goal{is_reached, [this] { return may_converge(); }, is_recovering_};
   // The checks have seen the first reads of the recovery phase, and have ended before the probes
   // that followed. Only the count of lost writes needs the keys of those.
   if (has_final_reads_ && !reads_.waited && !needs_cut()) {
     goal.known = reads_.by_key;
-    std::erase_if(goal.known, [this](const auto& each) {
+    algo::erase_if(goal.known, [this](const auto& each) {
       const KeyHistory& history = *source_->world().history_of(each.first);
       return each.second.empty() ||
              history.writes.back().invoked >= each.second.front().read.invoked;
@@ -140,7 +140,7 @@ void ReplicaReader::note_undecided_wait() {
 
 bool ReplicaReader::is_violated() const {
   if (!reads_.census.down.empty() || reads_.census.has_faults) return false;
-  return std::ranges::any_of(reads_.by_key, [this](const auto& each) {
+  return algo::any_of(reads_.by_key, [this](const auto& each) {
     const KeyState state = state_of_key(each.first, each.second, reads_.census, source_->world());
     return (checks_agreement_ && state.diverges()) ||
            (checks_loss_ && state.fate.state == WriteFate::State::lost);
@@ -188,8 +188,8 @@ void ReplicaReader::warn_of_weak_checks(RunRecord& record) const {
       record.warn({"replica-not-read", unread_text(*unread), fields});
     }
     // The diagnosis now stands for this gap, so that `expect.vacuous` can accept it by name.
-    std::erase_if(record.scope.undecided,
-                  [unread](const auto& each) { return each.second.why == unread_text(*unread); });
+    algo::erase_if(record.scope.undecided,
+                   [unread](const auto& each) { return each.second.why == unread_text(*unread); });
     break;
   }
   if (const auto number = apparent_copies(copies, world)) {

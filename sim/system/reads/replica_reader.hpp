@@ -8,12 +8,12 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/system/reads/convergence_watch.hpp"
 #include "sim/system/reads/copy_guard.hpp"
 #include "sim/system/reads/copy_probe.hpp"
@@ -33,7 +33,7 @@ class ReplicaReader : public RunObserver {
   void read_copies(CopyProbe& probe, const std::function<void()>& done);
   // Asks who owns the keys now. The most common reply counts.
   void find_owners(std::vector<Key> keys, const std::function<void()>& done);
-  [[nodiscard]] const std::map<Key, std::vector<NodeId>>& owners() const { return owners_; }
+  [[nodiscard]] const TreeMap<Key, std::vector<NodeId>>& owners() const { return owners_; }
   [[nodiscard]] CopyGuard& guard() { return guard_; }
 
   // ---- Convergence ----
@@ -101,7 +101,7 @@ class ReplicaReader : public RunObserver {
   bool has_final_reads_ = false;  // The last `converge` was in the recovery phase.
   std::string undecided_wait_;    // about the first `wait: converged` without a result
   std::optional<MonotonicTime> first_timeout_;  // of a `wait: converged` that the timeline outlived
-  std::map<Key, std::vector<NodeId>> owners_;
+  TreeMap<Key, std::vector<NodeId>> owners_;
 };
 
 }  // namespace rejoin::sim

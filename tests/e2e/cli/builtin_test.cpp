@@ -1,11 +1,11 @@
 // The scenarios that travel inside the program, as someone uses them who has no other file.
 #include "sim/scenario/parse/builtin.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <filesystem>
 #include <nlohmann/json.hpp>
-#include <set>
 
 #include "sim/app/cli/load.hpp"
 #include "sim/app/commands/list.hpp"
@@ -73,7 +73,7 @@ TEST_CASE("a built-in scenario runs by its name in an empty folder, as its file 
 
 TEST_CASE("the program has every scenario file but those of what once failed, or lie beside code") {
   const fs::path root = fs::path(REJOIN_SOURCE_DIR) / "scenarios";
-  std::set<std::string> names;
+  TreeSet<std::string> names;
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
     names.emplace(file.name);
     CHECK_MESSAGE(read_file((root / file.name).string()) == file.text, file.name);

@@ -1,11 +1,11 @@
 // What `rejoin check` says of histories from elsewhere, and of files that are none.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
-#include <set>
 
-#include "reports/history.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
+#include "reports/export/history.hpp"
 #include "sim/history/transport.hpp"
 #include "tests/support/process.hpp"
 
@@ -143,7 +143,7 @@ TEST_CASE("check fits on a screen, unless the verdicts and their causes need mor
     const test::Finished found = test::rejoin(words);
     CAPTURE(found.out);
     CHECK(found.status == 1);
-    CHECK(std::ranges::count(found.out + found.err, '\n') <= (files == 1 ? 35 : 10 * 20));
+    CHECK(algo::count(found.out + found.err, '\n') <= (files == 1 ? 35 : 10 * 20));
     std::size_t causes = 0;
     for (auto at = found.out.find("Not linearizable"); at != std::string::npos;
          at = found.out.find("Not linearizable", at + 1))
@@ -255,10 +255,10 @@ TEST_CASE("counters and sets have judges of their own") {
 TEST_CASE("what a run exports is judged as the run was" * doctest::test_suite("extended")) {
   const test::Scratch scratch;
   const auto keys_of = [](const std::string& out) {
-    std::set<std::string> keys;
+    TreeSet<std::string> keys;
     const Json record = Json::parse(out);
     for (const Json& each : record["violations"]) {
-      if (each["invariant"] == "linearizable") keys.insert(each["key"]);
+      if (each["invariant"] == "linearizable") keys.insert(each["key"].get<std::string>());
     }
     return keys;
   };
@@ -270,7 +270,7 @@ TEST_CASE("what a run exports is judged as the run was" * doctest::test_suite("e
     for (const char* const kind : {"edn", "jsonl"}) {
       words.insert(words.end(), {"--out", std::string(kind) + "=" + scratch.path(kind)});
     }
-    const std::set<std::string> expected = keys_of(test::rejoin(words).out);
+    const TreeSet<std::string> expected = keys_of(test::rejoin(words).out);
     for (const char* const kind : {"edn", "jsonl"}) {
       const test::Finished found = test::rejoin({"check", scratch.path(kind), "--format", "json"});
       INFO(seed, kind, found.err);
@@ -378,7 +378,7 @@ TEST_CASE("the first line names the model, and the first screen explains the sho
   CHECK(found["model"] == "list-append");
   CHECK(found["metrics"].is_object());
   CHECK(found["violations"][0]["code"] == "G2-item");
-  CHECK(std::ranges::count(inferred.out, '\n') >= 7);
+  CHECK(algo::count(inferred.out, '\n') >= 7);
   CHECK(has(inferred.out, "\n    - "));
   CHECK_FALSE(has(test::rejoin({"check", file, "--model", "list-append"}).out, "inferred"));
 }

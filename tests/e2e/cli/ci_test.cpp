@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <regex>
-#include <set>
 #include <sstream>
 
+#include "model/tree_map.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
@@ -43,9 +43,9 @@ Json results_of(const Scratch& scratch) {
 }
 
 // Keys of the map below the line `header`, which is indented less.
-std::set<std::string> keys_below(const std::string& file, const std::string& header) {
+TreeSet<std::string> keys_below(const std::string& file, const std::string& header) {
   std::istringstream in(read_file(file));
-  std::set<std::string> out;
+  TreeSet<std::string> out;
   std::string indent;
   bool inside = false;
   for (std::string line; std::getline(in, line);) {
@@ -56,7 +56,7 @@ std::set<std::string> keys_below(const std::string& file, const std::string& hea
     static const std::regex key("( +)([A-Za-z_-]+):.*");
     if (inside && std::regex_match(line, match, key)) {
       if (indent.empty()) indent = match[1];
-      if (match[1] == indent) out.insert(match[2]);
+      if (match[1] == indent) out.insert(match[2].str());
     }
     inside = inside || line == header;
   }
@@ -151,7 +151,7 @@ TEST_CASE("ci: bad input ends with status 2, says what is wrong, and leaves no o
 TEST_CASE(
     "ci: this project's workflow uses inputs that the action has, and all of them do something") {
   const std::string workflow = REJOIN_SOURCE_DIR "/.github/workflows/fuzz.yml";
-  const std::set<std::string> inputs = keys_below(kAction + "action.yml", "inputs:");
+  const TreeSet<std::string> inputs = keys_below(kAction + "action.yml", "inputs:");
   for (const std::string& name : keys_below(workflow, "        with:")) {
     CHECK_MESSAGE(inputs.contains(name), name);
   }
@@ -170,9 +170,10 @@ TEST_CASE("ci: every advised container allows exact replays, and no action needs
   const std::regex outdated(
       R"((checkout|cache/\w+|upload-artifact)@v[1-4]\b|upload-sarif@v[1-3]\b)");
   const std::string guide = root + "sim/manual/guides/ci.md";
-  for (const std::string& file : {guide, root + ".github/workflows/fuzz.yml",
-                                  root + "sim/app/templates/common/dot-github/workflows/rejoin.yml",
-                                  root + "sim/app/templates/cpp/dot-github/workflows/rejoin.yml"}) {
+  for (const std::string& file :
+       {guide, root + ".github/workflows/fuzz.yml",
+        root + "sim/init/templates/common/dot-github/workflows/rejoin.yml",
+        root + "sim/init/templates/cpp/dot-github/workflows/rejoin.yml"}) {
     CAPTURE(file);
     CHECK(has(read_file(file), "options: --security-opt seccomp=unconfined"));
     CHECK_FALSE(std::regex_search(read_file(file), outdated));

@@ -1,9 +1,9 @@
 // What shells offer while a command is typed, asked of the program and of the shells themselves.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <sstream>
 
+#include "model/algo.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "sim/app/cli/command_spec.hpp"
 #include "tests/support/process.hpp"
@@ -19,9 +19,7 @@ struct Offered {
   std::string paths;
   std::vector<std::string> names;
 
-  [[nodiscard]] bool has(const std::string& name) const {
-    return std::count(names.begin(), names.end(), name) == 1;
-  }
+  [[nodiscard]] bool has(const std::string& name) const { return algo::count(names, name) == 1; }
 };
 
 Offered offered(std::vector<std::string> words) {

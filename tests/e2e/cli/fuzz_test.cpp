@@ -7,10 +7,10 @@
 #include <chrono>
 #include <filesystem>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 #include <thread>
 
+#include "model/tree_map.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
@@ -359,8 +359,8 @@ TEST_CASE("fuzz command: kill -9 loses nothing that had ended, and the next camp
     CHECK(campaign.end(SIGKILL) == 128 + SIGKILL);
   }
   check_saved_is_whole(folder);
-  std::set<std::uint64_t> begun;
-  std::set<std::uint64_t> ended;
+  TreeSet<std::uint64_t> begun;
+  TreeSet<std::uint64_t> ended;
   for (const std::string& line : lines_of(read_file(folder + "/journal.jsonl"))) {
     const auto entry = nlohmann::json::parse(line, nullptr, false);
     if (entry.is_discarded()) continue;  // half of the last line

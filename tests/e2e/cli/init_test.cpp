@@ -6,7 +6,7 @@
 #include <regex>
 #include <sstream>
 
-#include "sim/app/commands/init.hpp"
+#include "sim/init/command.hpp"
 #include "tests/support/process.hpp"
 
 namespace rejoin::init_test {

@@ -2,13 +2,13 @@
 #include <doctest/doctest.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
@@ -137,10 +137,10 @@ TEST_CASE("sarif has what is no expectation: a result for each way, at the step 
   const Json failed = results({"--no-expect", "--set", "trials=2", "--seed", "7"});
   REQUIRE(failed.size() >= 3);
   const std::string text = test::read_file(REJOIN_SOURCE_DIR "/" + kSeed);
-  const auto line = 1 + std::ranges::count(text.substr(0, text.find("label: T5")), '\n');
-  std::set<std::string> rules;
+  const auto line = 1 + algo::count(text.substr(0, text.find("label: T5")), '\n');
+  TreeSet<std::string> rules;
   for (const Json& result : failed) {
-    rules.insert(result["ruleId"]);
+    rules.insert(result["ruleId"].get<std::string>());
     const Json place = result["locations"][0]["physicalLocation"];
     CHECK(place["artifactLocation"]["uri"] == kSeed);
     CHECK(place["region"]["startLine"] == line);
@@ -162,10 +162,11 @@ TEST_CASE("without a file they go below results/, one folder a run, and latest p
     const fs::path latest = own.folder / "latest";
     CHECK(fs::is_symlink(latest));
     CHECK(has(finished.err, fs::read_symlink(latest).string() + "/\n"));
-    std::set<std::string> files;
-    for (const auto& entry : fs::directory_iterator(latest)) files.insert(entry.path().filename());
-    CHECK(files == std::set<std::string>{"history-1.edn", "history-2.edn", "report.json",
-                                         "report.txt", "schedule-1.yaml", "schedule-2.yaml"});
+    TreeSet<std::string> files;
+    for (const auto& entry : fs::directory_iterator(latest))
+      files.insert(entry.path().filename().string());
+    CHECK(files == TreeSet<std::string>{"history-1.edn", "history-2.edn", "report.json",
+                                        "report.txt", "schedule-1.yaml", "schedule-2.yaml"});
     CHECK_FALSE(test::read_file((latest / "history-2.edn").string()).empty());
     CHECK(std::distance(fs::directory_iterator(own.folder), fs::directory_iterator()) == run + 1);
   }

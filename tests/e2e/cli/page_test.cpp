@@ -4,9 +4,9 @@
 #include <chrono>
 #include <filesystem>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <thread>
 
+#include "model/tree_map.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
@@ -123,7 +123,7 @@ TEST_CASE("the page of a campaign has its failures, each with a command that sho
     CHECK_MESSAGE(shown.status == 1, command);
     CHECK_MESSAGE(has(shown.out, failure.at("invariant").get<std::string>()), command);
   }
-  std::set<std::string> faults;
+  TreeSet<std::string> faults;
   for (const json& cell : data.at("coverage")) faults.insert(cell.at("fault").get<std::string>());
   CHECK(faults.contains("crash"));
 }

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/app/outputs/trace.hpp"
+#include "sim/app/cli/trace.hpp"
 #include "sim/app/verify/replay.hpp"
 
 namespace rejoin::app::replay_test {

@@ -6,9 +6,9 @@
 #include <cstdio>
 #include <filesystem>
 #include <iomanip>
-#include <map>
 #include <sstream>
 
+#include "model/tree_map.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "sim/app/cli/args.hpp"
 #include "sim/app/cli/command_line.hpp"
@@ -341,8 +341,8 @@ TEST_CASE("list names every kind, and a kind with its parameters and promises") 
 TEST_CASE("list mechanisms shows who promises what, and under which conditions") {
   const std::string out = test::rejoin({"list", "mechanisms", "-v"}).out;
   std::istringstream lines(out);
-  std::map<std::string, std::string> rows;     // of the matrix, by mechanism
-  std::map<std::string, std::size_t> columns;  // by invariant
+  TreeMap<std::string, std::string> rows;     // of the matrix, by mechanism
+  TreeMap<std::string, std::size_t> columns;  // by invariant
   std::string line;
   while (std::getline(lines, line)) {
     CHECK_MESSAGE(line.size() <= 100, line);
@@ -505,7 +505,7 @@ TEST_CASE("one registration puts a command into the parser, help, completion and
 }
 
 TEST_CASE("old flag names still work, and help shows the standard ones") {
-  for (const auto& [words, standard] : std::map<app::Words, std::string>{
+  for (const auto& [words, standard] : TreeMap<app::Words, std::string>{
            {{"explain", "t0-t5", "--weathers", "0"}, "--reseeds N"},
            {{"hunt", "--runs=1", "--stretches", "2"}, "--seed-ranges N"},
            {{"fuzz", "t0-t5", "--engine-arg", "-v", "--on=slurm"}, "--backend-arg VALUE"}}) {

@@ -2,15 +2,15 @@
 #include <doctest/doctest.h>
 #include <signal.h>
 
-#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 #include <thread>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
@@ -93,7 +93,7 @@ TEST_CASE("compare: removing a strategy changes no other strategy's numbers" *
           doctest::test_suite("extended")) {
   const auto of = [](const std::string& sync) {
     const Finished done = compare({"--sync", sync, "--seeds", "8", "--out", "json=-"});
-    std::map<std::string, json> out;
+    TreeMap<std::string, json> out;
     json found = json::parse(done.out);
     for (json& each : found.at("strategies")) {
       each.erase("front");  // whether others are better is about the others
@@ -161,7 +161,7 @@ TEST_CASE("compare: the summary has every result row, and -v adds the intervals"
   CHECK(brief.out.starts_with("PASS"));
   CHECK(has(brief.err, "note: "));
   CHECK_FALSE(has(brief.out, "more rows"));
-  CHECK(std::ranges::count(brief.out, '\n') > 3 * 4 * 3);
+  CHECK(algo::count(brief.out, '\n') > 3 * 4 * 3);
   words.emplace_back("-v");
   CHECK(has(rejoin(words).out, "95% interval"));
 }
@@ -239,9 +239,10 @@ TEST_CASE("compare: what is varied makes cells, and fits where there are sizes e
   REQUIRE(done.status == 0);
   const json found = json::parse(done.out);
   CHECK(found.at("cells").size() == 3);
-  std::map<std::string, double> exponents;
+  TreeMap<std::string, double> exponents;
   for (const json& fit : found.at("fits")) {
-    if (fit.at("metric") == "repair_bytes") exponents[fit.at("strategy")] = fit.at("exponent");
+    if (fit.at("metric") == "repair_bytes")
+      exponents[fit.at("strategy").get<std::string>()] = fit.at("exponent");
   }
   CHECK(exponents.at("rejoin-sync") > 0.7);
   CHECK(exponents.at("merkle") < 0.3);

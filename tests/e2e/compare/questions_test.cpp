@@ -3,11 +3,10 @@
 #include <doctest/doctest.h>
 
 #include <filesystem>
-#include <map>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 
+#include "model/tree_map.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
@@ -23,7 +22,7 @@ const std::string kFolder = "scenarios/compare/";
 
 // As the file has it, apart from what `instead` says of its flags.
 std::vector<std::string> command_of(const std::string& file,
-                                    const std::map<std::string, std::string>& instead) {
+                                    const TreeMap<std::string, std::string>& instead) {
   std::istringstream text(read_file(REJOIN_SOURCE_DIR "/" + kFolder + file));
   const std::string begins = "# rejoin ";
   for (std::string line; std::getline(text, line);) {
@@ -42,7 +41,7 @@ std::vector<std::string> command_of(const std::string& file,
 // What came of it, by strategy, cell and seed.
 class Answer {
  public:
-  explicit Answer(const std::string& file, const std::map<std::string, std::string>& instead = {}) {
+  explicit Answer(const std::string& file, const TreeMap<std::string, std::string>& instead = {}) {
     std::vector<std::string> words = command_of(file, instead);
     REQUIRE_MESSAGE(words.size() > 1, file << " says no command");
     CHECK(words[1] == kFolder + file);
@@ -331,7 +330,7 @@ TEST_CASE("question rolling-restart: a grace period below the outage undoes dele
 }
 
 TEST_CASE("question files: each has a test here") {
-  std::set<std::string> files;
+  TreeSet<std::string> files;
   for (const auto& entry : fs::directory_iterator(REJOIN_SOURCE_DIR "/" + kFolder)) {
     files.insert(entry.path().stem().string());
   }

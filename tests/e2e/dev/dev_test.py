@@ -24,7 +24,7 @@ class Dev(unittest.TestCase):
         shutil.copy(DEV, self.root)
         for tool in TOOLS:
             (self.root / "bin" / tool).symlink_to(shutil.which(tool))
-        for tool in ["apt-get", "c++", "cmake", "ninja", "python3", "sudo", "../build/quick/rejoin"]:
+        for tool in ["apt-get", "c++", "cmake", "ninja", "python3", "sudo", "../build/quick/rejoin-runner"]:
             self.mock(tool)
         self.mock("id", "echo 1000")
         self.mock("../sim/cmake/available_memory.sh")
@@ -63,7 +63,7 @@ class Dev(unittest.TestCase):
             self.dev("run", "x.yaml", typed=typed)
             self.assertIn("libfmt-dev", self.said)
             self.assertNotRegex(self.calls, "sudo|apt-get")
-            self.assertIn("rejoin run x.yaml", self.calls)
+            self.assertIn("rejoin-runner run x.yaml", self.calls)
 
     def test_root_and_ci_are_not_asked(self):
         self.dev("run", "x.yaml", CI="true")
@@ -77,7 +77,7 @@ class Dev(unittest.TestCase):
         (self.root / "bin/dpkg-query").unlink()
         self.dev("run", "x.yaml")
         self.assertEqual(self.status, 0)
-        self.assertIn("rejoin run x.yaml", self.calls)
+        self.assertIn("rejoin-runner run x.yaml", self.calls)
         (self.root / "bin/ninja").unlink()
         (self.root / "bin/c++").unlink()
         self.dev("run", "x.yaml")
@@ -85,24 +85,59 @@ class Dev(unittest.TestCase):
         self.assertIn("missing: ninja c++", self.said)
 
     def test_rejoin_runs_in_the_directory_of_the_caller(self):
-        self.mock("../build/quick/rejoin", 'printf "%s\\n" "$(pwd -P)" "$REJOIN_PROGRAM_WORDS" "$@"; exit 3')
+        self.mock("../build/quick/rejoin-runner", 'printf "%s\\n" "$(pwd -P)" "$REJOIN_PROGRAM_WORDS" "$@"; exit 3')
         root = self.root.resolve()
         self.dev("rejoin", "fuzz", "a b.yaml", script="../dev")
         self.assertEqual((self.status, self.printed), (3, f"{root}/bin\n../dev rejoin\nfuzz\na b.yaml\n"))
-        self.assertIn("--build build/quick --target rejoin\n", self.calls)
+        self.assertIn("--build build/quick --target rejoin-runner\n", self.calls)
         self.dev("run", "x.yaml", script="../dev")
         self.assertEqual(self.printed, f"{root}\n../dev rejoin\nrun\nx.yaml\n")
         (self.root / "bin/a b").symlink_to(self.root)
         self.dev("rejoin", script="a b/dev", REJOIN_BUILD_DIR=f"{root}/build/quick")
         self.assertEqual(self.printed, f"{root}/bin\na\\ b/dev rejoin\n")
 
-    def test_only_the_first_build_explains_how_to_run_other_commands(self):
+    def test_only_the_first_build_says_how_long_it_takes_and_how_to_run_other_commands(self):
         self.dev("run", "x.yaml")
-        self.assertNotIn("./dev rejoin", self.said)
-        (self.root / "build/quick/rejoin").rename(self.root / "built")
-        self.mock("cmake", f'[ "$1" != --build ] || {shutil.which("cp")} built build/quick/rejoin')
+        self.assertEqual(self.said.count("dev: building") + self.said.count("./dev rejoin"), 0)
+        (self.root / "build/quick/rejoin-runner").rename(self.root / "built")
+        self.mock("cmake", f'[ "$1" != --build ] || {shutil.which("cp")} built build/quick/rejoin-runner')
         self.dev("run", "x.yaml")
-        self.assertIn("./dev rejoin ARGS", self.said)
+        self.assertRegex(self.said, r"(?s)building the runner. This takes up to \d+ minutes.*./dev rejoin ARGS")
+
+    def test_a_silent_build_shows_its_progress(self):
+        os.mkfifo(self.root / "said")  # The build goes on until ./dev has printed two lines.
+        self.mock("cmake", '[ "$1" != --build ] || grep -m2 "still building" said >lines')
+        self.mock("../redirected", f'exec {self.root}/dev "$@" 2<>{self.root}/said')
+        self.dev("run", "x.yaml", script=self.root / "redirected", REJOIN_BUILD_PROGRESS="0.01")
+        self.assertRegex((self.root / "lines").read_text(), r"^(dev: still building after \d+:\d\d\n){2}$")
+
+    def test_only_as_many_compilers_run_as_fit_into_the_memory(self):
+        self.mock("cmake", 'echo "jobs=$CMAKE_BUILD_PARALLEL_LEVEL" >&2')
+        (self.root / "bin/nproc").unlink()
+        self.mock("nproc", "echo 8")
+        for available_mib, variables, jobs in [(64000, {}, 8), (7000, {}, 2), (100, {}, 1), ("", {}, 8),
+                                               (100, {"CMAKE_BUILD_PARALLEL_LEVEL": "5"}, 5)]:
+            self.mock("../sim/cmake/available_memory.sh", f"echo {available_mib}")
+            self.dev("run", "x.yaml", **variables)
+            self.assertIn(f"jobs={jobs}\n", self.said)
+
+    def test_a_part_and_its_packages_come_when_a_program_asks_for_them(self):
+        self.dev("run", "x.yaml")
+        self.assertIn("-DREJOIN_LAST_PART=runner", self.calls)
+        self.assertNotRegex(self.calls, "libssl|libproto|libarchive|libsqlite")
+        self.mock("../build/quick/rejoin-runner", 'exec "$REJOIN_DEV" --part search why "$REJOIN_PROGRAM_WORDS" "$@"')
+        self.mock("../build/quick/rejoin-search", 'printf "%s\\n" "$(pwd -P)" "$REJOIN_PROGRAM_WORDS" "$@"; exit 1')
+        self.dev("rejoin", "fuzz", "a b.yaml", script="../dev")
+        self.assertEqual((self.status, self.printed), (1, f"{self.root.resolve()}/bin\n../dev rejoin\nfuzz\na b.yaml\n"))
+        self.assertRegex(self.calls, r"(?s)libsqlite3-dev.*-DREJOIN_LAST_PART=search.*--target rejoin-search")
+        self.assertNotRegex(self.calls, "libssl|libproto|libarchive")
+
+    def test_a_build_never_loses_a_part(self):
+        (self.root / "build/quick/build.ninja").touch()
+        for had, changes in ("runner", True), ("search", False), ("servers", False):
+            (self.root / "build/quick/CMakeCache.txt").write_text(f"REJOIN_LAST_PART:STRING={had}\n")
+            self.dev("--part", "search", "why", "rejoin", "fuzz")
+            self.assertEqual("REJOIN_LAST_PART" in self.calls, changes)
 
     def test_the_usage_is_printed_from_any_directory(self):
         self.dev(script="../dev")
@@ -172,6 +207,7 @@ class Dev(unittest.TestCase):
         self.dev("install", PATH=path, **home)
         self.assertEqual(self.status, 0)
         self.assertNotIn("PATH", self.printed)
+        self.mock("../build/quick/rejoin")
         self.dev("install", PATH=f"{self.root}/build/quick:{path}", **home)
         self.assertIn("build/quick/rejoin comes before it", self.printed)
 

@@ -15,7 +15,7 @@
 #include "protocols/sync/messages.hpp"
 #include "protocols/sync/transfer/compare_messages.hpp"
 #include "protocols/versions/merge.hpp"
-#include "reports/statistics.hpp"
+#include "reports/measured/statistics.hpp"
 
 namespace rejoin::exponents_test {
 namespace {

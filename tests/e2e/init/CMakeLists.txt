@@ -22,7 +22,7 @@ rejoin_test("e2e/init: its scenario finds the textbook mistakes of a quorum stor
   PACKAGES python3 TARGETS rejoin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/textbook.sh ${rejoin})
 
 # For clang-tidy, which asks how a file is compiled.
-add_library(init_test_store OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/sim/app/templates/cpp/store.cpp
-  ${PROJECT_SOURCE_DIR}/sim/app/templates/strategy/cpp/sync.cpp
+add_library(init_test_store OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/sim/init/templates/cpp/store.cpp
+  ${PROJECT_SOURCE_DIR}/sim/init/templates/strategy/cpp/sync.cpp
   ${PROJECT_SOURCE_DIR}/scenarios/strategies/bloom/bloom.cpp)
 target_link_libraries(init_test_store PRIVATE rejoin_flags)

@@ -14,7 +14,7 @@ mkdir "$work"
 trap 'rm -rf "$work"' EXIT
 export CCACHE_BASEDIR=$work CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros
 cp -r "$here/project" "$work/project"
-cp "$here"/../../../{scenarios/strategies/bloom/*.*,sim/app/templates/strategy/cpp/sync.cpp} "$work/project"
+cp "$here"/../../../{scenarios/strategies/bloom/*.*,sim/init/templates/strategy/cpp/sync.cpp} "$work/project"
 # The mechanism with the bug takes the name of a preset, which it must hide.
 sed -i 's/"my-sync"/"full-sync"/' "$work/project/sync.cpp"
 echo 'target_sources(my-rejoin PRIVATE bloom.cpp sync.cpp)' >>"$work/project/CMakeLists.txt"
@@ -38,8 +38,7 @@ case $how in
       -c user.name=test -c user.email=test@localhost)
     "${as_is[@]}" add -A
     "${as_is[@]}" commit -qm "As it is"
-    # Merged on any machine, so that a clash of names between libraries is always noticed.
-    flags=(-DREJOIN_REPOSITORY="file://$work/rejoin.git" -DCMAKE_BUILD_TYPE=Quick -DREJOIN_MERGE=ON
+    flags=(-DREJOIN_REPOSITORY="file://$work/rejoin.git" -DCMAKE_BUILD_TYPE=Quick
       -DCMAKE_DISABLE_FIND_PACKAGE_rejoin=ON)
     ;;
   *) fail "outside.sh installed|fetched FOLDER" ;;

@@ -62,7 +62,7 @@ class PlainCMake(unittest.TestCase):
 
     @unittest.skipUnless(platform.machine() == "x86_64", "real programs need x86-64")
     def test_the_kernel_may_have_calls_that_the_c_library_does_not_know(self):
-        self.compile("sim/linux/syscalls/names.cpp", "-fsyntax-only")
+        self.compile("sim/servers/linux/syscalls/names.cpp", "-fsyntax-only")
 
     def test_all_missing_libraries_are_named_at_once(self):
         failed = configure(self.scratch / "other", ["fmt", "CLI11"])

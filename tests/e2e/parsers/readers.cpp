@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <sstream>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/message.hpp"
+#include "model/tree_map.hpp"
 #include "model/utf8.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/identity.hpp"
@@ -130,7 +131,7 @@ void read_message(ByteView bytes) {
 
 class Frames final : public sim::TraceSink {
  public:
-  std::map<MessageKind, Bytes> all;
+  TreeMap<MessageKind, Bytes> all;
   void on_event(const sim::TraceEvent&) override {}
   void on_fact(MonotonicTime, std::uint64_t, const FactSource&, const Fact&) override {}
   void on_send(MonotonicTime, std::uint64_t, Address, Address, ByteView frame,
@@ -148,8 +149,8 @@ std::vector<Bytes> message_corpus() {
   for (const auto& [kind, frame] : sink.all) {
     out.push_back(frame);
     const auto& specs = message_specs();
-    const auto at = std::find_if(specs.begin(), specs.end(),
-                                 [&](const MessageSpec& spec) { return spec.kind == kind; });
+    const auto at =
+        algo::find_if(specs, [&](const MessageSpec& spec) { return spec.kind == kind; });
     const auto decoded = decode_frame(frame);
     CHECK_THAT(at != specs.end() && decoded.has_value());
     Bytes body{static_cast<std::uint8_t>(at - specs.begin())};

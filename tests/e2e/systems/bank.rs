@@ -1,6 +1,6 @@
 //! Serves the model bank on one node. With the setting `leaks`, a transfer credits nothing.
 
-#[path = "../../../sim/app/templates/rust/src/rejoin.rs"]
+#[path = "../../../sim/init/templates/rust/src/rejoin.rs"]
 mod rejoin;
 
 use rejoin::{Datum, Machine, Replica, Request, Status, Transaction};

@@ -3,7 +3,7 @@ include(ExternalProject)
 
 add_executable(rejoin_schedules EXCLUDE_FROM_ALL programs/schedules.cpp)
 target_precompile_headers(rejoin_schedules REUSE_FROM rejoin_precompiled)
-rejoin_link(rejoin_schedules ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
+rejoin_link(rejoin_schedules ${REJOIN_SYSTEMS})
 add_executable(rejoin_digest_table EXCLUDE_FROM_ALL programs/table.cpp)
 target_link_libraries(rejoin_digest_table PRIVATE rejoin_flags)
 set_target_properties(rejoin_schedules rejoin_digest_table PROPERTIES

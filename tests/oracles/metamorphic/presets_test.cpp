@@ -1,4 +1,5 @@
 // Relations that hold for every preset, under random faults.
+#include "model/tree_map.hpp"
 #include "sim/explore/compare/compare.hpp"
 #include "sim/explore/trial.hpp"
 #include "tests/oracles/metamorphic/relations.hpp"
@@ -41,8 +42,8 @@ std::string settings_of(const std::string& text, const std::vector<Override>& ch
   return to_yaml(schedule);
 }
 
-std::set<Key> keys_lost_in(const RunRecord& record) {
-  std::set<Key> keys;
+TreeSet<Key> keys_lost_in(const RunRecord& record) {
+  TreeSet<Key> keys;
   for (const Violation& each : record.violations) {
     if (each.invariant == kSurvive) keys.insert(each.key);
   }
@@ -113,7 +114,7 @@ TEST_CASE("a longer recovery phase only resolves UNKNOWN") {
 TEST_CASE("appended writes and deletes hide no loss, and dropping its check only uncovers it") {
   std::size_t losses = 0;
   for_each_schedule([&](Schedule schedule, const RunRecord& record) {
-    const std::set<Key> lost = keys_lost_in(record);
+    const TreeSet<Key> lost = keys_lost_in(record);
     CHECK(record.metrics.at("lost_writes") == std::ssize(lost));
     if (lost.empty()) return;
     ++losses;

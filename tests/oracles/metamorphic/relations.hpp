@@ -4,11 +4,11 @@
 
 #include <doctest/doctest.h>
 
-#include <set>
 #include <string>
 #include <vector>
 
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -31,8 +31,8 @@ inline Schedule schedule_from(const std::string& text, const std::vector<Overrid
   return scenario_from(text, changes).materialise(seed).value();
 }
 
-inline std::set<std::string> violated_in(const RunRecord& record) {
-  std::set<std::string> names;
+inline TreeSet<std::string> violated_in(const RunRecord& record) {
+  TreeSet<std::string> names;
   for (const Violation& each : record.violations) names.insert(each.invariant);
   return names;
 }

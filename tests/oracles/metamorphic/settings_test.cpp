@@ -1,4 +1,6 @@
 // No setting of the built-in node is silently ignored under any kind of replication.
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/scenario/read/fields.hpp"
 #include "sim/system/system.hpp"
@@ -66,7 +68,7 @@ struct Probe {
   Schedule schedule;
   Hash128 digest;
   std::vector<std::string> doubts;
-  std::map<std::string, std::uint64_t> judged;
+  TreeMap<std::string, std::uint64_t> judged;
 
   [[nodiscard]] bool notices(const Field& field) const {
     bool is_ever_accepted = false;
@@ -105,7 +107,7 @@ TEST_CASE("every setting changes some run of each kind of replication, or gets a
       if (!field.is(Field::kBuiltinNode) && field.section != "client") continue;
       if (field.key == "profile") continue;  // it only selects the defaults of the others
       const auto notices = [&field](const Probe& probe) { return probe.notices(field); };
-      if (std::ranges::none_of(probes, notices))
+      if (algo::none_of(probes, notices))
         append_item(ignored, std::string(field.section) + "." + std::string(field.key));
     }
     CHECK_MESSAGE(ignored == "", replicate);

@@ -2,10 +2,10 @@
 // without it nothing does. (tests/protocols/raft plants those that need a hand on every message.)
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/mutant.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -32,8 +32,8 @@ std::string invariant_for(std::string_view bug) {
 
 bool breaks(const Schedule& schedule, const std::string& invariant) {
   const RunRecord record = run(schedule, {.expectations = false});
-  return std::any_of(record.violations.begin(), record.violations.end(),
-                     [&](const Violation& violation) { return violation.invariant == invariant; });
+  return algo::any_of(record.violations,
+                      [&](const Violation& violation) { return violation.invariant == invariant; });
 }
 
 bool caught(std::string_view bug, Schedule schedule) {

@@ -3,11 +3,11 @@
 // written: a nemesis that has lost its edge falls below them.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <map>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -19,8 +19,8 @@ constexpr std::uint64_t kSeeds = 200;
 
 bool breaks(const RunRecord& record, std::string_view invariant) {
   return record.verdict == Verdict::fail &&
-         std::any_of(record.violations.begin(), record.violations.end(),
-                     [&](const Violation& violation) { return violation.invariant == invariant; });
+         algo::any_of(record.violations,
+                      [&](const Violation& violation) { return violation.invariant == invariant; });
 }
 
 Scenario load(const std::string& file) {
@@ -38,8 +38,8 @@ RunRecord run_seed(const Scenario& scenario, std::uint64_t seed) {
 
 void check_found(const std::string& file, std::string_view bug, std::uint64_t at_least) {
   INFO(bug);
-  const auto spec = std::find_if(mutants().begin(), mutants().end(),
-                                 [&](const MutantSpec& mutant) { return mutant.name == bug; });
+  const auto spec =
+      algo::find_if(mutants(), [&](const MutantSpec& mutant) { return mutant.name == bug; });
   REQUIRE(spec != mutants().end());
   const Scenario scenario = load(file);
   REQUIRE(plant_mutant(bug));
@@ -85,7 +85,7 @@ TEST_CASE("without a bug 200 seeds of long partitions depose no leader that has 
 TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
   // Some three times what the first stretch of seeds took when the scenario was made: whoever
   // weakens the search by more than that is told.
-  const std::map<std::string, std::uint64_t> budgets = {
+  const TreeMap<std::string, std::uint64_t> budgets = {
       {"client-backoff-stays", 5},
       {"client-drops-reply", 3},
       {"cluster-apply-twice", 10},

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "protocols/sync/preset.hpp"
-#include "reports/history.hpp"
+#include "reports/export/history.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 
+#include "model/tree_map.hpp"
 #include "protocols/client/client.hpp"
 #include "protocols/client/map_cache.hpp"
 #include "protocols/client/messages.hpp"
@@ -141,8 +141,8 @@ TEST_CASE("cached map: owners are asked first, then everyone") {
   rig.run(750ms);
   const auto sent = rig.take<ClientRequest>();
   REQUIRE(sent.size() == 8);
-  CHECK(std::set<Address>{sent[0].to, sent[1].to} == std::set<Address>{Address(2), Address(5)});
-  std::set<Address> all;
+  CHECK(TreeSet<Address>{sent[0].to, sent[1].to} == TreeSet<Address>{Address(2), Address(5)});
+  TreeSet<Address> all;
   for (const auto& each : sent) all.insert(each.to);
   CHECK(all.size() == 6);
 }

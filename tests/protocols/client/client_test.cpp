@@ -1,9 +1,10 @@
 #include "protocols/client/client.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <optional>
-#include <set>
 
 #include "protocols/client/messages.hpp"
 #include "tests/support/hand_env.hpp"
@@ -45,7 +46,7 @@ class ClientRig {
     Tag tag;
   };
   std::optional<Seen> take_sent() {
-    std::erase_if(env.sent, [this](const auto& sent) {
+    algo::erase_if(env.sent, [this](const auto& sent) {
       const auto frame = decode_frame(sent.frame);
       if (!frame || frame->kind != LocateRequest::kind) return false;
       located.emplace_back(sent.to, decode<LocateRequest>(frame->body)->node);
@@ -208,14 +209,14 @@ TEST_CASE("a retry keeps the request id, counts the attempt and goes to another 
     asked.push_back(sent->to);
     rig.run(100ms);
   }
-  CHECK(std::set<Address>(asked.begin(), asked.begin() + 3).size() == 3);
+  CHECK(TreeSet<Address>(asked.begin(), asked.begin() + 3).size() == 3);
   CHECK(asked[3] == asked[0]);
   CHECK(rig.all<fact::OperationInvoked>().size() == 1);
 }
 
 TEST_CASE("coordinators are drawn by request, so that requests spread over the nodes") {
   ClientRig rig;
-  std::set<Address> asked;
+  TreeSet<Address> asked;
   for (int n = 0; n < 30; ++n) {
     rig.submit(write("k", std::to_string(n)));
     const auto sent = rig.take_sent();
@@ -266,7 +267,7 @@ TEST_CASE("without an answer an operation is abandoned, and its late answer chan
 TEST_CASE("a read that is refused goes to each coordinator at once, then waits") {
   ClientRig rig;
   rig.submit(read("k"));
-  std::set<Address> asked;
+  TreeSet<Address> asked;
   for (int n = 0; n < 3; ++n) {
     const auto sent = rig.take_sent();
     REQUIRE(sent);

@@ -2,6 +2,7 @@
 // get it, what a reader is told, and what its next write replaces.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "tests/protocols/coordinator/coordinator_rig.hpp"
 
 namespace rejoin::causal_test {
@@ -35,8 +36,8 @@ ClientReply read(ClusterRig& rig, std::uint32_t at, std::uint64_t n) {
 
 std::size_t count(const ClusterRig& rig, std::size_t node, MessageKind kind) {
   const auto& sent = rig.nodes[node]->env.sent;
-  return static_cast<std::size_t>(std::count_if(
-      sent.begin(), sent.end(), [kind](const auto& each) { return each.tag.kind == kind; }));
+  return static_cast<std::size_t>(
+      algo::count_if(sent, [kind](const auto& each) { return each.tag.kind == kind; }));
 }
 
 TEST_CASE("dvv: nobody gets a write before its dot is durable where it was made") {

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "protocols/coordinator/coordinator.hpp"
 #include "protocols/coordinator/messages.hpp"
 #include "tests/support/hand_env.hpp"
@@ -259,9 +260,8 @@ class ClusterRig {
 // Lets through only what neither comes from nor goes to these nodes.
 inline ClusterRig::Passes without(std::vector<std::uint32_t> cut) {
   return [cut](Address from, const HandEnv::Sent& sent) {
-    return std::none_of(cut.begin(), cut.end(), [&](std::uint32_t n) {
-      return from == Address(n) || sent.to == Address(n);
-    });
+    return algo::none_of(
+        cut, [&](std::uint32_t n) { return from == Address(n) || sent.to == Address(n); });
   };
 }
 

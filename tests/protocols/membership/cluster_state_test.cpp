@@ -1,4 +1,5 @@
 #include "protocols/membership/cluster_state.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
@@ -248,7 +249,7 @@ ClusterCommand random_command(std::uint64_t key) {
 TEST_CASE("no sequence of commands breaks the state, and a snapshot of it says it all") {
   CHECK(rc::check([](const std::vector<std::uint64_t>& keys) {
     Replica replica;
-    std::map<std::uint64_t, int> effects;
+    TreeMap<std::uint64_t, int> effects;
     for (const std::uint64_t key : keys) {
       const ClusterState before = replica.state();
       const std::size_t effects_before = replica.effects();

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/membership/membership.hpp"
 #include "tests/support/fake_env.hpp"
 
@@ -252,16 +253,16 @@ class HandCluster {
   std::vector<Bytes> log_;       // committed commands
   std::deque<Pending> pending_;
   std::size_t taken_ = 0;  // of the leader's proposals, into pending_
-  std::map<NodeId, std::map<std::string, Bytes>> disks_;
-  std::map<NodeId, std::unique_ptr<Host>> hosts_;
+  TreeMap<NodeId, TreeMap<std::string, Bytes>> disks_;
+  TreeMap<NodeId, std::unique_ptr<Host>> hosts_;
   std::optional<NodeId> leader_;
   Term term_{1};
   MonotonicTime now_{};
   std::multimap<MonotonicTime, Message> wire_;
 
  public:
-  std::map<NodeId, std::string> halted;  // why
-  std::map<NodeId, bool> cut;            // from the leader's log (messages: see fate)
+  TreeMap<NodeId, std::string> halted;  // why
+  TreeMap<NodeId, bool> cut;            // from the leader's log (messages: see fate)
 };
 
 }  // namespace rejoin::test

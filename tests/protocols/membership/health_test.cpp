@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "model/tree_map.hpp"
 #include "protocols/membership/membership.hpp"
 #include "tests/support/fake_env.hpp"
 
@@ -70,7 +71,7 @@ struct Leader {
   test::FakeConsensus consensus;
   Membership component;
   test::ComponentHost host{env, bus, component};
-  std::map<std::uint32_t, bool> health;  // who answers, and how
+  TreeMap<std::uint32_t, bool> health;  // who answers, and how
   std::vector<std::pair<MonotonicTime, Address>> asked;
   std::uint64_t last_number = 0;
 };

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
 #include "tests/protocols/membership/hand_cluster.hpp"
 
@@ -430,8 +431,7 @@ TEST_CASE("with join-through-founder a node asks none but the addresses that it 
     cluster.run_for(1min);
     const auto asked = cluster[3].bus.facts_of<fact::JoinRequested>();
     REQUIRE(asked.size() > 3);
-    return std::any_of(asked.begin(), asked.end(),
-                       [](const auto& request) { return request.seed == Address(4); });
+    return algo::any_of(asked, [](const auto& request) { return request.seed == Address(4); });
   };
   CHECK(asks_fourth(false));
   CHECK_FALSE(asks_fourth(true));

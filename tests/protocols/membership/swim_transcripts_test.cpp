@@ -1,9 +1,9 @@
 // Runs SWIM on node-1 against scripted members. `suspect N VERSION ACCUSER`, `alive N VERSION` and
 // `down N VERSION` deliver a rumor.
 #include <doctest/doctest.h>
-#include <set>
 #include <sstream>
 
+#include "model/tree_map.hpp"
 #include "protocols/membership/swim/protocol.hpp"
 #include "tests/support/fake_env.hpp"
 #include "tests/support/transcript.hpp"
@@ -109,8 +109,8 @@ class Transcript {
   ClusterState cluster_;
   MembershipOptions options_{.interval = 1s, .timeout = 500ms};
   std::unique_ptr<DetectorProtocol> protocol_;
-  std::set<std::uint32_t> deaf_;
-  std::set<std::uint32_t> dead_;
+  TreeSet<std::uint32_t> deaf_;
+  TreeSet<std::uint32_t> dead_;
   bool shows_probes_ = false;
   std::string printed_;
 };

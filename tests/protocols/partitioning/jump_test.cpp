@@ -1,4 +1,5 @@
 #include "protocols/partitioning/jump.hpp"
+#include "model/tree_map.hpp"
 
 #include "tests/protocols/partitioning/placements.hpp"
 
@@ -17,7 +18,7 @@ TEST_CASE("jump moves only the replicas of a node that leaves, wherever its numb
   PlacementInput input{.partitions = 2000, .replication = 3, .members = first_nodes(10)};
   const OwnerLists all = place_by("jump", input);
   std::erase(input.members, NodeId(4));
-  const std::map<NodeId, int> returned = gains(place_by("jump", input), all);
+  const TreeMap<NodeId, int> returned = gains(place_by("jump", input), all);
   CHECK(returned.size() == 1);
   CHECK(returned.at(NodeId(4)) == doctest::Approx(600).epsilon(0.1));
 }

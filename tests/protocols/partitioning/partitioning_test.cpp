@@ -1,4 +1,5 @@
 #include "protocols/partitioning/partitioning.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
@@ -102,7 +103,7 @@ TEST_CASE("the leader proposes the next map when members change, and it is appli
   CHECK(node.consensus.log.empty());
   for (const auto& owners : node.machine.state().map->owners) {
     CHECK(owners.size() == 2);
-    CHECK(std::find(owners.begin(), owners.end(), NodeId(3)) == owners.end());
+    CHECK(algo::find(owners, NodeId(3)) == owners.end());
   }
 }
 

@@ -4,10 +4,11 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/partitioning/placement.hpp"
 
 namespace rejoin::test {
@@ -33,11 +34,11 @@ inline OwnerLists place_by(const std::string& name, const PlacementInput& input)
 }
 
 // By node: the replicas that it has in `after` and did not have in `before`.
-inline std::map<NodeId, int> gains(const OwnerLists& before, const OwnerLists& after) {
-  std::map<NodeId, int> out;
+inline TreeMap<NodeId, int> gains(const OwnerLists& before, const OwnerLists& after) {
+  TreeMap<NodeId, int> out;
   for (std::size_t p = 0; p < after.size(); ++p) {
     for (const NodeId node : after[p]) {
-      if (before.empty() || std::ranges::count(before[p], node) == 0) ++out[node];
+      if (before.empty() || algo::count(before[p], node) == 0) ++out[node];
     }
   }
   return out;

@@ -1,4 +1,5 @@
 #include "protocols/partitioning/rebalance.hpp"
+#include "model/tree_map.hpp"
 
 #include "protocols/node/move_sources.hpp"
 #include "tests/protocols/partitioning/placements.hpp"
@@ -14,8 +15,8 @@ struct Leader {
   PartitionMap map{.epoch = Epoch(1), .owners = {{kA, kB, kC}}};
   PartitionMap target{.epoch = Epoch(1), .owners = {{kA, kB, kD}}};
   std::vector<NodeId> members = first_nodes(5);
-  std::set<NodeId> down{};
-  std::map<NodeId, local::MoveProgress> progress{};
+  TreeSet<NodeId> down{};
+  TreeMap<NodeId, local::MoveProgress> progress{};
   PartitioningOptions options{};
   Layout layout{};
   std::vector<NodeId> departed{};

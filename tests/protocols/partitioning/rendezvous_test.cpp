@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
-#include <map>
-
+#include "model/tree_map.hpp"
 #include "protocols/partitioning/placement.hpp"
 
 namespace rejoin::rendezvous_test {
@@ -22,7 +21,7 @@ PartitionMap map_of(std::uint32_t partitions, std::uint32_t replication, std::ui
 }
 
 std::vector<std::uint32_t> primaries(const PartitionMap& map) {
-  std::map<NodeId, std::uint32_t> counts;
+  TreeMap<NodeId, std::uint32_t> counts;
   for (const auto& owners : map.owners) ++counts[owners.front()];
   std::vector<std::uint32_t> out;
   for (const auto& [node, count] : counts) out.push_back(count);

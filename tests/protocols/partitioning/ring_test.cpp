@@ -1,3 +1,4 @@
+#include "model/tree_map.hpp"
 #include "tests/protocols/partitioning/placements.hpp"
 
 namespace rejoin::test::ring_test {
@@ -7,7 +8,7 @@ TEST_CASE("ring moves replicas only to a node that joins, and only from one that
   const OwnerLists before = place_by("ring", input);
   input.members = first_nodes(10);
   const OwnerLists after = place_by("ring", input);
-  const std::map<NodeId, int> gained = gains(before, after);
+  const TreeMap<NodeId, int> gained = gains(before, after);
   CHECK(gained.size() == 1);
   CHECK(gained.at(NodeId(10)) > 75);
   input.members = first_nodes(2);

@@ -1,8 +1,9 @@
 #include <bit>
 #include <functional>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "tests/protocols/partitioning/placements.hpp"
 
 namespace rejoin::test::zone_aware_test {
@@ -21,7 +22,7 @@ PlacementInput cluster_of(std::uint32_t nodes, std::uint32_t zones, std::uint32_
 std::vector<int> spread_of(const std::vector<NodeId>& owners, const Layout& layout) {
   std::vector<int> out(4);
   for (const NodeId node : owners) ++out.at(layout.of(node).zone());
-  std::ranges::sort(out, std::greater<>());
+  algo::stable_sort(out, std::greater<>());
   return out;
 }
 
@@ -32,8 +33,8 @@ int moves_of(const OwnerLists& before, const OwnerLists& after) {
 }
 
 // By trying every layout: the fewest moves among those with the best spread and these loads.
-int fewest_moves(const PlacementInput& input, const std::map<NodeId, int>& loads) {
-  std::map<std::vector<int>, OwnerLists> by_spread;
+int fewest_moves(const PlacementInput& input, const TreeMap<NodeId, int>& loads) {
+  TreeMap<std::vector<int>, OwnerLists> by_spread;
   for (std::uint32_t set = 0; set < 1U << input.members.size(); ++set) {
     if (static_cast<std::uint32_t>(std::popcount(set)) != input.replication) continue;
     std::vector<NodeId> owners;
@@ -86,9 +87,9 @@ TEST_CASE("zone-aware loads nodes by capacity, within what the zones allow") {
   PlacementInput input = cluster_of(7, 3, 600);  // zone 1 has three nodes
   input.layout.machines.edit()[0].capacity = 4;
   input.layout.machines.edit()[2].capacity = 2;
-  const std::map<NodeId, int> expected = {{NodeId(1), 400}, {NodeId(4), 100}, {NodeId(7), 100},
-                                          {NodeId(2), 300}, {NodeId(5), 300}, {NodeId(3), 400},
-                                          {NodeId(6), 200}};
+  const TreeMap<NodeId, int> expected = {{NodeId(1), 400}, {NodeId(4), 100}, {NodeId(7), 100},
+                                         {NodeId(2), 300}, {NodeId(5), 300}, {NodeId(3), 400},
+                                         {NodeId(6), 200}};
   CHECK(gains({}, place_by("zone-aware", input)) == expected);
 }
 
@@ -98,16 +99,16 @@ TEST_CASE("zone-aware moves only the share of a node that joins, rounded down") 
   input.previous = place_by("zone-aware", input);
   input.members = first_nodes(13);
   CHECK(gains(input.previous, place_by("zone-aware", input)) ==
-        std::map<NodeId, int>{{NodeId(13), 51}});
+        TreeMap<NodeId, int>{{NodeId(13), 51}});
 }
 
 TEST_CASE("zone-aware gives a node many partners, and every node primaries") {
   const OwnerLists owners = place_by("zone-aware", cluster_of(12, 3, 256));
-  std::set<NodeId> partners;
-  std::map<NodeId, int> primaries;
+  TreeSet<NodeId> partners;
+  TreeMap<NodeId, int> primaries;
   for (const std::vector<NodeId>& each : owners) {
     ++primaries[each.front()];
-    if (std::ranges::count(each, NodeId(1)) != 0) partners.insert(each.begin(), each.end());
+    if (algo::count(each, NodeId(1)) != 0) partners.insert(each.begin(), each.end());
   }
   CHECK(partners.size() == 9);
   for (const NodeId node : first_nodes(12)) CHECK(primaries[node] > 10);

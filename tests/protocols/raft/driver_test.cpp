@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/node/sending.hpp"
 #include "protocols/raft/raft.hpp"
 #include "tests/support/fake_env.hpp"
@@ -96,7 +96,7 @@ struct Cluster {
     for (auto& m : machines) {
       m.env.time = now;
       m.complete();
-      for (const auto& [timer, deadline] : std::map(m.env.timers)) {
+      for (const auto& [timer, deadline] : TreeMap(m.env.timers)) {
         if (deadline > now) continue;
         m.env.timers.erase(timer);
         m.raft->on_timer(TimerId(timer.value & kIdMask));
@@ -120,8 +120,8 @@ struct Cluster {
   }
 
   RaftOptions options;
-  Address cut_off;                                        // neither hears nor is heard
-  std::map<MessageKind, std::vector<std::size_t>> sizes;  // of the frames that arrived, in bytes
+  Address cut_off;                                       // neither hears nor is heard
+  TreeMap<MessageKind, std::vector<std::size_t>> sizes;  // of the frames that arrived, in bytes
   MonotonicTime now{};
   std::array<Machine, 3> machines{Machine(1), Machine(2), Machine(3)};
 };

@@ -4,10 +4,10 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/raft/raft.hpp"
 #include "tests/support/fake_env.hpp"
 
@@ -235,7 +235,7 @@ class NoState final : public StateMachine {
 
 // One server on a machine with some files, until it is ready or halts.
 struct Boot {
-  explicit Boot(std::map<std::string, Bytes> files) {
+  explicit Boot(TreeMap<std::string, Bytes> files) {
     env.files = std::move(files);
     raft.add_group(kClusterGroup, machine);
     raft.start();
@@ -259,10 +259,10 @@ struct Boot {
   Raft raft{env, bus, NodeId(1), RaftOptions{}};
 };
 
-std::map<std::string, Bytes> founded() {
+TreeMap<std::string, Bytes> founded() {
   Configuration founders;
   founders.servers.edit().push_back({NodeId(1), Incarnation(1), Address(1), true});
-  std::map<std::string, Bytes> files;
+  TreeMap<std::string, Bytes> files;
   for (DiskFile& file : bootstrap_files(kClusterGroup, founders, {})) {
     files[file.name] = std::move(file.content);
   }
@@ -274,7 +274,7 @@ TEST_CASE("a server whose log or snapshot decayed halts before it says a word") 
   CHECK_FALSE(first.env.halted.has_value());
   for (const std::string file : {"raft.log", "raft.snapshot-1"}) {
     for (std::size_t byte = 0; byte < first.env.files.at(file).size(); ++byte) {
-      std::map<std::string, Bytes> files = first.env.files;
+      TreeMap<std::string, Bytes> files = first.env.files;
       files[file][byte] ^= 0x10U;
       const Boot again(files);
       REQUIRE(again.refused() == file);
@@ -286,7 +286,7 @@ TEST_CASE("a server whose log or snapshot decayed halts before it says a word") 
 }
 
 TEST_CASE("a server that is not new halts when its log is gone, or empty") {
-  std::map<std::string, Bytes> files = founded();
+  TreeMap<std::string, Bytes> files = founded();
   CHECK(Boot(files).refused().empty());
   CHECK(Boot({}).refused() == "raft.log");
   files["raft.log"] = {};
@@ -302,7 +302,7 @@ TEST_CASE("a log is rewritten at each start, with a head that vouches for all of
   append_record(tail, record::HardState{kClusterGroup, Term(9), {NodeId(1), Incarnation(1)}},
                 log.size());
   log.insert(log.end(), tail.view().begin(), tail.view().end());
-  std::map<std::string, Bytes> files = first.env.files;
+  TreeMap<std::string, Bytes> files = first.env.files;
   files["raft.log"] = log;
   const Boot second(files);
   CHECK_FALSE(second.env.halted.has_value());

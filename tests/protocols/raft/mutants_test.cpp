@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/mutant.hpp"
+#include "model/tree_map.hpp"
 #include "raft_world.hpp"
 
 namespace rejoin::raft::mutants_test {
@@ -36,7 +37,7 @@ bool figure_8() {
   options.pre_vote = false;
   RaftWorld world(options);
   world.found({1, 2, 3, 4, 5});
-  const auto vote_for = [&](std::uint32_t candidate, std::set<std::uint32_t> voters) {
+  const auto vote_for = [&](std::uint32_t candidate, TreeSet<std::uint32_t> voters) {
     world.elapse(1s);
     world.timeout(candidate);
     world.persist(candidate);

@@ -5,7 +5,9 @@
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::raft {
 
@@ -175,16 +177,15 @@ void RaftWorld::drop_at(std::size_t position) {
 }
 
 bool RaftWorld::deliver(std::uint32_t from, std::uint32_t to) {
-  const auto first = std::find_if(bag_.begin(), bag_.end(), [&](const Envelope& e) {
-    return e.from.value == from && e.to.value == to;
-  });
+  const auto first = algo::find_if(
+      bag_, [&](const Envelope& e) { return e.from.value == from && e.to.value == to; });
   if (first == bag_.end()) return false;
   deliver_at(static_cast<std::size_t>(first - bag_.begin()));
   return true;
 }
 
 void RaftWorld::drop(std::uint32_t from, std::uint32_t to) {
-  std::erase_if(bag_, [&](const Envelope& e) { return e.from.value == from && e.to.value == to; });
+  algo::erase_if(bag_, [&](const Envelope& e) { return e.from.value == from && e.to.value == to; });
 }
 
 void RaftWorld::persist(std::uint32_t node) {
@@ -217,7 +218,7 @@ void RaftWorld::save_snapshots(std::uint32_t node) {
   }
 }
 
-void RaftWorld::settle(const std::set<std::uint32_t>& only) {
+void RaftWorld::settle(const TreeSet<std::uint32_t>& only) {
   const auto takes_part = [&](std::uint32_t n) { return only.empty() || only.contains(n); };
   for (int rounds = 0;; ++rounds) {
     CHECK_THAT(rounds < 100'000);  // a livelock is a bug of the protocol or of the test
@@ -238,14 +239,14 @@ void RaftWorld::settle(const std::set<std::uint32_t>& only) {
   }
 }
 
-void RaftWorld::run(Duration duration, const std::set<std::uint32_t>& only) {
+void RaftWorld::run(Duration duration, const TreeSet<std::uint32_t>& only) {
   for (const MonotonicTime end = now_ + duration; now_ < end; now_ += options_.heartbeat / 5) {
     fire_due();
     settle(only);
   }
 }
 
-bool RaftWorld::elect(std::uint32_t node, const std::set<std::uint32_t>& only) {
+bool RaftWorld::elect(std::uint32_t node, const TreeSet<std::uint32_t>& only) {
   // Long enough for every other server to have forgotten its leader.
   elapse(options_.election.max * 2);
   if (!timeout(node)) return false;
@@ -300,10 +301,10 @@ void RaftWorld::read(std::uint32_t node) {
 }
 
 void RaftWorld::answer_reads(Host& h, const std::vector<RequestId>& readable) {
-  std::erase_if(h.reads, [&](const Read& read) {
+  algo::erase_if(h.reads, [&](const Read& read) {
     const bool is_confirmed =
         !read.stamp.is_none() && read.term == h.core->term() && read.stamp <= h.core->confirmed();
-    if (!is_confirmed && std::ranges::count(readable, read.id) == 0) return false;
+    if (!is_confirmed && algo::count(readable, read.id) == 0) return false;
     events_.push_back(to_name(h.id.node) + ": answers read " + std::to_string(read.id.n) +
                       " at index " + std::to_string(h.core->commit().value));
     if (h.core->commit() < read.committed) violate("a stale read");

@@ -4,12 +4,11 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/raft/core.hpp"
 
 namespace rejoin::raft {
@@ -48,11 +47,11 @@ class RaftWorld : public Liveness {
   void save_snapshots(std::uint32_t node);
   // Persists and delivers until nothing is left to do; what crosses a cut is lost. Only `only`
   // takes part, if it is not empty.
-  void settle(const std::set<std::uint32_t>& only = {});
+  void settle(const TreeSet<std::uint32_t>& only = {});
   // Time passes in heartbeats; timers fire, all is delivered and persisted.
-  void run(Duration duration, const std::set<std::uint32_t>& only = {});
+  void run(Duration duration, const TreeSet<std::uint32_t>& only = {});
   // Elects this server and settles among `only`; false when it lost.
-  bool elect(std::uint32_t node, const std::set<std::uint32_t>& only = {});
+  bool elect(std::uint32_t node, const TreeSet<std::uint32_t>& only = {});
 
   Proposed propose(std::uint32_t node, const std::string& command);
   Proposed add(std::uint32_t leader, std::uint32_t node, std::uint64_t incarnation = 1);
@@ -126,20 +125,20 @@ class RaftWorld : public Liveness {
   RaftOptions options_;
   MonotonicTime now_{};
   std::optional<DynamicOptions> dynamic_;
-  std::set<std::uint32_t> silent_;
+  TreeSet<std::uint32_t> silent_;
   std::uint64_t reads_ = 0;
-  std::map<std::uint32_t, Host> hosts_;
+  TreeMap<std::uint32_t, Host> hosts_;
   std::vector<Envelope> bag_;
-  std::set<std::pair<std::uint32_t, std::uint32_t>> cuts_;
+  TreeSet<std::pair<std::uint32_t, std::uint32_t>> cuts_;
   std::vector<std::string> events_;
   std::vector<std::string> violations_;
-  std::map<Term, ServerId> leaders_;
+  TreeMap<Term, ServerId> leaders_;
   struct Known {
     Term term;
     std::uint64_t digest = 0;
     Term committed_in;
   };
-  std::map<LogIndex, Known> committed_;
+  TreeMap<LogIndex, Known> committed_;
 };
 
 // `AppendEntries term 2 prev 1/1 commit 1 entries 2`.

@@ -1,10 +1,10 @@
 // What a leader tells those who return, and when they believe that they are current.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "raft_world.hpp"
 
 namespace rejoin::raft::read_index_test {
@@ -13,8 +13,7 @@ namespace {
 bool is_caught_up(RaftWorld& world, std::uint32_t node) {
   const std::vector<std::string> events = world.take_events();
   const std::string wanted = to_name(NodeId(node)) + ": caught up";
-  return std::any_of(events.begin(), events.end(),
-                     [&](const std::string& event) { return event.starts_with(wanted); });
+  return algo::any_of(events, [&](const std::string& event) { return event.starts_with(wanted); });
 }
 
 // The read index in each message that waits to be delivered, by `from`.

@@ -1,13 +1,14 @@
 // Runs the transcripts of Raft's core (tests/support/transcript.hpp).
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <cstdlib>
 
 #include <sstream>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "raft_world.hpp"
 #include "tests/support/transcript.hpp"
 
@@ -32,8 +33,8 @@ class Transcript {
     }
     if (name == "options") return set_options(words);
     if (name == "dynamic") {
-      dynamic_ = {.leases = std::ranges::count(words, "leases") != 0,
-                  .promotes_learners = std::ranges::count(words, "joint") == 0};
+      dynamic_ = {.leases = algo::count(words, "leases") != 0,
+                  .promotes_learners = algo::count(words, "joint") == 0};
       return "";
     }
     if (name == "servers") {
@@ -114,7 +115,7 @@ class Transcript {
 
   std::string act(const std::string& name, const std::vector<std::uint32_t>& n,
                   const std::vector<std::string>& words) {
-    const std::set<std::uint32_t> all(n.begin(), n.end());
+    const TreeSet<std::uint32_t> all(n.begin(), n.end());
     if (name == "timeout") return world_->timeout(n.at(0)) ? "" : "no timer\n";
     if (name == "elapse")
       world_->elapse(std::chrono::milliseconds(n.at(0)));

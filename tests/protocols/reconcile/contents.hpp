@@ -5,19 +5,19 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/items.hpp"
 
 namespace rejoin::reconcile::test {
 
-using Contents = std::map<Key, Fingerprint>;
+using Contents = TreeMap<Key, Fingerprint>;
 
 // What a replica holds of the n-th write of a key.
 inline Fingerprint print_of(std::uint64_t n) {

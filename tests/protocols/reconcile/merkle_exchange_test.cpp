@@ -1,10 +1,10 @@
 #include "protocols/reconcile/merkle_exchange.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
 #include <functional>
-#include <set>
 
 #include "protocols/reconcile/leaf_index.hpp"
 #include "tests/protocols/reconcile/contents.hpp"
@@ -189,7 +189,7 @@ TEST_CASE("while both sides are written to, it ends and names each key that diff
     there.put(kept[2], print_of(2));
     Conversation talk(here, there, shape, any_options());
     // Whatever differed at any moment.
-    std::set<Key> ever;
+    TreeSet<Key> ever;
     const auto note = [&] {
       const Differences now = true_differences(here.contents, there.contents);
       for (const auto* keys : {&now.missing_here, &now.missing_there, &now.different}) {

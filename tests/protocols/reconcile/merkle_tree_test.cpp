@@ -1,4 +1,5 @@
 #include "protocols/reconcile/merkle_tree.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
@@ -148,7 +149,7 @@ TEST_CASE("a node sums up its children, and a leaf holds the keys that hash to i
       std::vector<Item> listed;
       index.list(std::vector<LeafRange>{own}, listed);
       CHECK(listed.size() == tree.at({shape.depth, leaf}).items);
-      CHECK(std::count(listed.begin(), listed.end(), Item{key_of(n), print_of(n)}) == 1);
+      CHECK(algo::count(listed, Item{key_of(n), print_of(n)}) == 1);
     }
   }
 }

@@ -5,6 +5,7 @@
 #include <deque>
 #include <sstream>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/primary/fetch_session.hpp"
 #include "protocols/replication/primary/follower.hpp"
 #include "protocols/replication/primary/leader.hpp"
@@ -45,7 +46,7 @@ class Transcript {
     in >> name;
     std::vector<std::uint32_t> n;
     for (std::uint32_t each = 0; in >> each;) n.push_back(each);
-    const std::map<std::string, std::function<void()>> commands = {
+    const TreeMap<std::string, std::function<void()>> commands = {
         {"majority",
          [&] {
            settings_.acks = Acks::majority;
@@ -254,7 +255,7 @@ TEST_CASE("a poll covers a sleeping partition without visiting it") {
 TEST_CASE("an incremental poll restores exactly the follower's positions, or asks for all") {
   PollSender sender;
   PollReceiver receiver;
-  std::map<std::uint32_t, Offset> ends;
+  TreeMap<std::uint32_t, Offset> ends;
   std::size_t omitted = 0;
   bool was_lost = false;
   for (std::uint64_t tick = 1; tick <= 2000; ++tick) {

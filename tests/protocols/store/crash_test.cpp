@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
+#include "model/algo.hpp"
 #include "protocols/store/log_format.hpp"
 #include "tests/protocols/store/store_rig.hpp"
 
@@ -24,7 +25,7 @@ struct Model {
   }
   void drop(std::uint32_t partition) {
     Contents next = states.back();
-    std::erase_if(next, [&](const auto& item) { return item.first.first == partition; });
+    algo::erase_if(next, [&](const auto& item) { return item.first.first == partition; });
     states.push_back(std::move(next));
   }
 };

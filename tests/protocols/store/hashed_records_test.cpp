@@ -1,9 +1,9 @@
 #include <doctest/doctest.h>
 
-#include <map>
 #include <string>
 
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/store/record_table.hpp"
 
 namespace rejoin::hashed_records_test {
@@ -12,7 +12,7 @@ namespace {
 // Records of up to twice the size that the hash table takes move into it and out of it.
 TEST_CASE("a large record table agrees with a map through puts and erasures of any size") {
   store::RecordTable table;
-  std::map<Key, Value> expected;
+  TreeMap<Key, Value> expected;
   for (std::uint64_t step = 1; step <= 20'000; ++step) {
     Record record;
     record.key = "key-" + std::to_string(mix(step, 1) % 3'000);

@@ -1,13 +1,13 @@
 // One store on a hand-moved machine that can crash and start again.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/store/store.hpp"
 #include "tests/support/hand_env.hpp"
 
@@ -17,7 +17,7 @@ inline constexpr std::uint32_t kRigPartitions = 3;
 inline constexpr PartitionId kRigPartition{1};
 
 // What a store holds: (partition, key) to record.
-using Contents = std::map<std::pair<std::uint32_t, Key>, Record>;
+using Contents = TreeMap<std::pair<std::uint32_t, Key>, Record>;
 
 Record make_record(const Key& key, std::uint64_t n, bool deleted = false);
 

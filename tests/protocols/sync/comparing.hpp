@@ -5,12 +5,13 @@
 #include <string>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "protocols/sync/transfer/compare_messages.hpp"
 #include "tests/protocols/sync/harness.hpp"
 
 namespace rejoin::sync_test {
 
-inline Setup comparing(const std::string& name, std::map<std::string, std::string> params = {}) {
+inline Setup comparing(const std::string& name, TreeMap<std::string, std::string> params = {}) {
   Setup setup;
   params.try_emplace("period", "0s");
   setup.sync.mechanisms = {mechanism(name, std::move(params))};
@@ -104,7 +105,7 @@ inline void check_keeps_newer(const std::string& name) {
 
 inline void check_lost_answers(const std::string& name) {
   Comparing cluster(comparing(name));
-  std::map<std::uint16_t, int> seen;
+  TreeMap<std::uint16_t, int> seen;
   // The first message of each kind is lost, and every fourth after it.
   cluster.world().drops = [&seen](const Sent& sent) { return seen[sent.kind.value]++ % 4 == 0; };
   cluster.away([&] {

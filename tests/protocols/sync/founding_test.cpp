@@ -2,6 +2,7 @@
 // claims no more than it knows.
 #include <vector>
 
+#include "model/algo.hpp"
 #include "protocols/sync/ownership/standing.hpp"
 #include "tests/protocols/sync/harness.hpp"
 
@@ -35,7 +36,7 @@ class First {
     const auto completed = node().facts<fact::RepairCompleted>();
     const auto opened = node().facts<fact::GateOpened>();
     return completed.size() == 1 && node().contents().size() == 1 &&
-           std::all_of(opened.begin(), opened.end(), [&](const fact::GateOpened& each) {
+           algo::all_of(opened, [&](const fact::GateOpened& each) {
              return !each.claims_repaired || each.since == completed[0].started;
            });
   }

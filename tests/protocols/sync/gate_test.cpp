@@ -1,7 +1,6 @@
 // Returns and gates: when a node is back, what that asks of mechanisms, and from when it answers.
 #include "protocols/sync/gate.hpp"
-
-#include <algorithm>
+#include "model/algo.hpp"
 
 #include "tests/protocols/sync/harness.hpp"
 
@@ -383,8 +382,7 @@ TEST_CASE("owners that are all new to a partition claim no repair until one who 
       CHECK(cluster.node(n).file("sync.state").ends_with(" +-"));
       // Everyone was asked, and is asked again only when somebody joins.
       const auto started = cluster.node(n).facts<fact::RepairStarted>();
-      CHECK(std::count_if(started.begin(), started.end(),
-                          [](const auto& each) { return each.claims; }) < 10);
+      CHECK(algo::count_if(started, [](const auto& each) { return each.claims; }) < 10);
       cluster.node(n).forget_facts();
     }
     for (const std::uint32_t n : {1U, 2U}) {

@@ -4,6 +4,9 @@
 #include <numeric>
 #include <string>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
+
 namespace rejoin::sync_test {
 
 void Clock::at(MonotonicTime when, std::function<void()> what) {
@@ -81,8 +84,8 @@ void TestNode::hold_syncs(bool hold) {
   hold_syncs_ = hold;
 }
 
-std::map<Key, Value> TestNode::contents(PartitionId partition) {
-  std::map<Key, Value> out;
+TreeMap<Key, Value> TestNode::contents(PartitionId partition) {
+  TreeMap<Key, Value> out;
   store().scan(partition, "", [&out](const Record& record) {
     out[record.key] = record.deleted ? "(deleted)" : record.value;
     return true;
@@ -359,14 +362,13 @@ std::vector<NodeId> nodes(std::initializer_list<std::uint32_t> numbers) {
 }
 
 SyncOptions::Mechanism mechanism(const std::string& name,
-                                 std::map<std::string, std::string> params) {
+                                 TreeMap<std::string, std::string> params) {
   const MechanismSpec* const spec = Mechanisms::find(name);
   REQUIRE(spec != nullptr);
   SyncOptions::Mechanism out{name, default_params(spec->params)};
   for (const auto& [param, value] : params) {
-    const auto declared =
-        std::find_if(spec->params.begin(), spec->params.end(),
-                     [&name = param](const ParamSpec& each) { return each.name == name; });
+    const auto declared = algo::find_if(
+        spec->params, [&name = param](const ParamSpec& each) { return each.name == name; });
     REQUIRE(declared != spec->params.end());
     const bool number = declared->type == ParamType::integer;
     if (number) {

@@ -5,7 +5,6 @@
 #include <doctest/doctest.h>
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -14,6 +13,7 @@
 
 #include "model/facts.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/store/store.hpp"
 #include "protocols/sync/messages.hpp"
@@ -34,7 +34,7 @@ class Clock {
  private:
   MonotonicTime now_{};
   std::uint64_t count_ = 0;
-  std::map<std::pair<MonotonicTime, std::uint64_t>, std::function<void()>> events_;
+  TreeMap<std::pair<MonotonicTime, std::uint64_t>, std::function<void()>> events_;
 };
 
 struct Sent {
@@ -87,7 +87,7 @@ class TestNode final : public Env, public NodeBus {
   [[nodiscard]] Gate& gate() { return life_->gate; }
   [[nodiscard]] const Coordination& coordination() { return life_->coordination; }
   [[nodiscard]] ClusterStateMachine& cluster() { return life_->cluster; }
-  [[nodiscard]] std::map<Key, Value> contents(PartitionId partition = kOnly);
+  [[nodiscard]] TreeMap<Key, Value> contents(PartitionId partition = kOnly);
   template <class F>
   [[nodiscard]] std::vector<F> facts() const {
     std::vector<F> out;
@@ -150,8 +150,8 @@ class TestNode final : public Env, public NodeBus {
   std::unique_ptr<Life> life_;
   std::uint64_t generation_ = 0;
   std::uint64_t armed_ = 0;
-  std::map<TimerId, std::uint64_t> timers_;
-  std::map<std::string, File> files_;
+  TreeMap<TimerId, std::uint64_t> timers_;
+  TreeMap<std::string, File> files_;
   std::vector<LocalEvent> posted_;
   std::vector<Fact> facts_;
   std::size_t rejected_ = 0;
@@ -205,6 +205,6 @@ std::vector<NodeId> nodes(std::initializer_list<std::uint32_t> numbers);
 
 // A mechanism as options name it, with parameters over its defaults.
 SyncOptions::Mechanism mechanism(const std::string& name,
-                                 std::map<std::string, std::string> params = {});
+                                 TreeMap<std::string, std::string> params = {});
 
 }  // namespace rejoin::sync_test

@@ -1,5 +1,7 @@
 // Repairs: whom they ask, what they merge, when they end.
 #include "protocols/sync/sync_manager.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <algorithm>
 
@@ -36,9 +38,9 @@ struct Trio : Cluster {
 };
 
 std::size_t copied_from(const World& world, NodeId source) {
-  return static_cast<std::size_t>(std::count_if(
-      world.sent.begin(), world.sent.end(),
-      [source](const Sent& sent) { return sent.kind == FetchRequest::kind && sent.to == source; }));
+  return static_cast<std::size_t>(algo::count_if(world.sent, [source](const Sent& sent) {
+    return sent.kind == FetchRequest::kind && sent.to == source;
+  }));
 }
 
 // Gives up after two attempts of 100 ms.
@@ -88,7 +90,7 @@ TEST_CASE("first copies from the first source and asks no other") {
   trio.node(2).write(record("b", 20));
   trio.repair(request(nodes({1, 2}), SourceRule::first));
   trio.run_for(1s);
-  CHECK(trio.node(3).contents() == std::map<Key, Value>{{"a", "a@10"}});
+  CHECK(trio.node(3).contents() == TreeMap<Key, Value>{{"a", "a@10"}});
   CHECK(trio.world().count(FreshnessRequest::kind) == 0);
 }
 
@@ -104,7 +106,7 @@ TEST_CASE("all merges the newest version of each key and keeps what wrote it") {
   trio.repair(request(nodes({1, 2}), SourceRule::all));
   trio.run_for(1s);
   CHECK(trio.node(3).contents() ==
-        std::map<Key, Value>{{"a", "a@30"}, {"b", "b@40"}, {"c", "(deleted)"}, {"d", "d@50"}});
+        TreeMap<Key, Value>{{"a", "a@30"}, {"b", "b@40"}, {"c", "(deleted)"}, {"d", "d@50"}});
   CHECK(trio.node(3).store().get(kOnly, "a")->origin == RequestId{ClientId{1}, 30});
   const auto done = trio.node(3).facts<fact::RepairCompleted>();
   REQUIRE(done.size() == 1);
@@ -393,7 +395,7 @@ TEST_CASE("what arrives during a wiping repair survives the wipe") {
   trio.node(3).write(record("a", 30));
   trio.node(3).write(record("new", 31));
   trio.run_for(1s);
-  CHECK(trio.node(3).contents() == std::map<Key, Value>{{"a", "a@30"}, {"new", "new@31"}});
+  CHECK(trio.node(3).contents() == TreeMap<Key, Value>{{"a", "a@30"}, {"new", "new@31"}});
 }
 
 TEST_CASE("a wipe waits for an answer: with no source alive nothing is forgotten") {
@@ -465,7 +467,7 @@ TEST_CASE("a quorum of others is enough to wipe, the node's own data does not co
   five.run_for(1s);
   CHECK(copied_from(five.world(), NodeId{3}) == 1);
   CHECK(copied_from(five.world(), NodeId{4}) == 0);
-  CHECK(five.node(5).contents() == std::map<Key, Value>{{"a", "a@10"}});
+  CHECK(five.node(5).contents() == TreeMap<Key, Value>{{"a", "a@10"}});
 }
 
 TEST_CASE("a wipe merges while owners are missing: they may be the others that hold a write") {

@@ -1,6 +1,7 @@
 // When tombstones are forgotten, by each rule, and what comes back when they were forgotten too
 // soon.
 #include "protocols/sync/tombstones.hpp"
+#include "model/tree_map.hpp"
 
 #include "tests/protocols/sync/comparing.hpp"
 
@@ -9,7 +10,7 @@ namespace {
 
 using namespace sync_test;
 
-Setup ruled(TombstoneRule rule, Duration delay, std::map<std::string, std::string> params = {}) {
+Setup ruled(TombstoneRule rule, Duration delay, TreeMap<std::string, std::string> params = {}) {
   params.try_emplace("period", "1s");
   Setup setup = comparing("merkle", std::move(params));
   setup.store.tombstones = rule;

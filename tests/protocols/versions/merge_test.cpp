@@ -1,9 +1,8 @@
 #include "protocols/versions/merge.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
-
-#include <algorithm>
 
 #include "model/wire.hpp"
 #include "tests/protocols/versions/sites.hpp"
@@ -136,7 +135,7 @@ TEST_CASE("version vectors keep all that dotted ones keep, in whatever order rep
     for (std::size_t site = 0; site < 3; ++site) {
       const auto more = plain.values(site);
       for (const std::string& value : dotted.values(site)) {
-        RC_ASSERT(std::find(more.begin(), more.end(), value) != more.end());
+        RC_ASSERT(algo::find(more, value) != more.end());
       }
     }
   }));

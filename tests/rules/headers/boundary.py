@@ -7,7 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 NEUTRAL = ("sim/run/", "sim/invariants/", "sim/kernel/")
 # The simulated Linux serves only external systems.
-SIDES = {"sim/builtin/": "built-in", "protocols/": "built-in", "sim/hosting/": "external", "sim/linux/": "external"}
+SIDES = {"sim/builtin/": "built-in", "protocols/": "built-in", "sim/hosting/": "external", "sim/servers/": "external"}
 # Using one of these amounts to asking for the kind of a system.
 KIND_NAMES = r"\b(?:SystemSpec|spec_of|has_trait|kProgramSystem)\b|system\.(?:name\.)?empty\(\)"
 

@@ -7,12 +7,12 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 PATH = r"(?:model|protocols|sim)/[\w/]+\.h(?:pp)?\b"
-EXAMPLES = ["scenarios", "sim/app/templates", "tests/e2e/install/project"]
+EXAMPLES = ["scenarios", "sim/init/templates", "tests/e2e/install/project"]
 
 
 def is_installed(path: str) -> bool:
     """Follows the rule for headers in sim/install/install.cmake."""
-    omitted = re.match(r"sim/(app|cmake|distributions|explore|install|play|serve)/|.*/schema_values\.hpp", path)
+    omitted = re.match(r"sim/(app|cmake|distributions|explore|init|install|play|rerun|serve)/|.*/schema_values\.hpp", path)
     return (ROOT / path).is_file() and path.endswith((".hpp", "/rejoin_system.h")) and not omitted
 
 

@@ -6,17 +6,17 @@
 #include <cstring>
 #include <filesystem>
 #include <functional>
-#include <map>
 #include <nlohmann/json.hpp>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/listing.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/commands/list.hpp"
-#include "sim/linux/syscalls/table.hpp"
 #include "sim/scenario/schema/schema.hpp"
+#include "sim/servers/linux/syscalls/table.hpp"
 #include "tests/support/golden.hpp"
 
 namespace rejoin::app::reference_test {
@@ -80,17 +80,16 @@ Words flag_row(const Flag& flag) {
 // A flag that several commands have, with the same meaning.
 bool is_shared(const Flag& flag) {
   const auto has_it = [&flag](const CommandSpec& command) {
-    return std::ranges::count(command.flags(), flag_row(flag), flag_row) != 0;
+    return algo::count(command.flags(), flag_row(flag), flag_row) != 0;
   };
-  return !flag.is_argument() && std::ranges::count_if(listed_commands(), has_it) > 1;
+  return !flag.is_argument() && algo::count_if(listed_commands(), has_it) > 1;
 }
 
 std::string shared_flags_section() {
   Flags all;
   for (const CommandSpec& command : listed_commands()) {
     for (const Flag& flag : command.flags()) {
-      if (is_shared(flag) && std::ranges::count(all, flag_row(flag), flag_row) == 0)
-        all.push_back(flag);
+      if (is_shared(flag) && algo::count(all, flag_row(flag), flag_row) == 0) all.push_back(flag);
     }
   }
   std::string out = "\n## Shared flags\n";
@@ -152,7 +151,7 @@ ListEntry without_repetition(ListEntry entry) {
                           std::min(entry.details.find(". ", at), entry.details.size()) + 2 - at);
   }
   while (entry.details.ends_with(' ')) entry.details.pop_back();
-  std::erase_if(entry.notes, [](const auto& note) {
+  algo::erase_if(entry.notes, [](const auto& note) {
     return note.first == "nemesis" || note.second == "whether or not the run settles";
   });
   return entry;
@@ -188,7 +187,7 @@ std::string link_to(const std::string& name) {
 }
 
 // A long note or a parameter that an earlier entry has too becomes a link to that entry.
-std::string entry_section(const ListEntry& entry, std::map<Words, std::string>& first_use,
+std::string entry_section(const ListEntry& entry, TreeMap<Words, std::string>& first_use,
                           bool has_table) {
   constexpr std::size_t kLongNote = 60;
   const auto earlier = [&](const Words& text) {
@@ -211,7 +210,7 @@ std::string entry_section(const ListEntry& entry, std::map<Words, std::string>& 
     return out + "- **parameters:** " + join(parameter_rows(entry), ", ", name) + "\n";
   }
   std::vector<Words> own;
-  std::map<std::string, Words> shared;
+  TreeMap<std::string, Words> shared;
   for (const Words& row : parameter_rows(entry)) {
     const std::string other = earlier(row);
     // The first parameter has the short form, so it stays in its place.
@@ -245,8 +244,8 @@ bool is_internal(const ListEntry& entry) {
 // Entries with nothing but a name and a line of help share a table.
 std::string kind_section(const ListKind& kind) {
   std::vector<ListEntry> entries = kind.entries();
-  if (kind.name == "invariants") std::erase_if(entries, is_internal);
-  const bool are_short = std::ranges::all_of(entries, [](const ListEntry& entry) {
+  if (kind.name == "invariants") algo::erase_if(entries, is_internal);
+  const bool are_short = algo::all_of(entries, [](const ListEntry& entry) {
     return entry.details.empty() && entry.params.empty() && entry.notes.empty();
   });
   std::string out = "\n" + escaped(kind.about) + introduction_of(kind) + "\n";
@@ -257,7 +256,7 @@ std::string kind_section(const ListKind& kind) {
   }
   if (!core.empty() && core.size() < entries.size())
     out += "\nStart with " + join_words(core, "and") + ".\n";
-  std::map<Words, std::string> first_use;
+  TreeMap<Words, std::string> first_use;
   for (const ListEntry& entry : entries) {
     const bool has_table = kind.name != "faults" || entry.rank == Rank::core;
     out += entry_section(without_repetition(entry), first_use, has_table);
@@ -298,9 +297,9 @@ std::string choice_text(const std::string& name, std::size_t choices) {
   constexpr std::size_t kListedMax = 40;
   if (choices <= kListedMax) return code(name);
   for (const std::string kind : {"invariant", "metric", "fault"}) {
-    const auto entries = std::ranges::find(list_kinds(), kind + "s", &ListKind::name)->entries();
+    const auto entries = algo::find(list_kinds(), kind + "s", &ListKind::name)->entries();
     const auto has_name = [&name](const ListEntry& entry) { return is_called(entry, name); };
-    if (std::ranges::any_of(entries, has_name)) return kind;
+    if (algo::any_of(entries, has_name)) return kind;
   }
   return code(name);
 }
@@ -308,7 +307,7 @@ std::string choice_text(const std::string& name, std::size_t choices) {
 std::string type_of(const Json& schema) {
   Words types;
   const auto add = [&types](const std::string& type) {
-    if (type != "pick" && std::ranges::find(types, type) == types.end()) types.push_back(type);
+    if (type != "pick" && algo::find(types, type) == types.end()) types.push_back(type);
   };
   for (const Json* each : alternatives(schema)) {
     if (each->contains("$ref")) {
@@ -336,7 +335,7 @@ std::string type_of(const Json& schema) {
 bool is_plugin(const std::string& path, const std::string& key) {
   const auto is_listed = [&key](const char* kind) {
     const Names names = listed_names(kind);
-    return std::ranges::find(names, key, &Names::value_type::first) != names.end();
+    return algo::find(names, key, &Names::value_type::first) != names.end();
   };
   if (path == "timeline" || path == "nemesis.faults") return is_listed("faults");
   if (path == "sync") return is_listed("mechanisms") || is_listed("presets");
@@ -355,8 +354,7 @@ bool has_own_page(const std::string& path) {
 
 std::string field_examples() {
   std::string out;
-  for (const ListEntry& entry :
-       std::ranges::find(list_kinds(), "fields", &ListKind::name)->entries()) {
+  for (const ListEntry& entry : algo::find(list_kinds(), "fields", &ListKind::name)->entries()) {
     out += "\n### Example of " + code(entry.name) + "\n" + example_block(entry);
   }
   return out;
@@ -370,16 +368,16 @@ struct FieldTable {
 using FieldTables = std::vector<FieldTable>;
 
 // Leaves only the additional fields of a map that is a request and has some. False for other maps.
-bool drop_fields_of_requests(const std::set<std::string>& names, std::vector<Words>& rows) {
+bool drop_fields_of_requests(const TreeSet<std::string>& names, std::vector<Words>& rows) {
   Words common = {"request", "run",      "headers",    "tls",        "encoding",
                   "null-if", "false-if", "refused-if", "unknown-if", "before"};
   if (!names.contains("every")) common.emplace_back("output");  // That of `leader` is a pattern.
   const auto is_common = [&common](const Words& row) {
-    return std::ranges::any_of(
-        common, [&row](const std::string& name) { return code(name) == row.front(); });
+    return algo::any_of(common,
+                        [&row](const std::string& name) { return code(name) == row.front(); });
   };
-  return names.contains("unknown-if") && !std::ranges::all_of(rows, is_common) &&
-         std::erase_if(rows, is_common) != 0;
+  return names.contains("unknown-if") && !algo::all_of(rows, is_common) &&
+         algo::erase_if(rows, is_common) != 0;
 }
 
 // Adds the table of a map's keys, followed by those of the maps in it.
@@ -387,7 +385,7 @@ void add_map(const std::string& path, const Json& schema, const Json& definition
              FieldTables& out) {
   std::vector<Words> rows;
   FieldTables nested;
-  std::set<std::string> seen;
+  TreeSet<std::string> seen;
   for (const Json* each : alternatives(schema)) {
     for (const char* name : {"step", "when"}) {
       if (path.starts_with("measure")) break;  // its events are those of `timeline.when`
@@ -418,7 +416,7 @@ void add_map(const std::string& path, const Json& schema, const Json& definition
                        (path.empty() ? field_examples() : "")});
   }
   for (const FieldTable& each : nested) {
-    const auto same = std::ranges::find(out, each.text, &FieldTable::text);
+    const auto same = algo::find(out, each.text, &FieldTable::text);
     if (same == out.end()) {
       out.push_back(each);
     } else {
@@ -450,7 +448,7 @@ TEST_CASE("the references of faults, invariants, metrics and other plugins are c
     }
     if (kind.name == "invariants") {
       std::vector<ListEntry> entries = kind.entries();
-      std::erase_if(entries, std::not_fn(is_internal));
+      algo::erase_if(entries, std::not_fn(is_internal));
       check_end_of_page("sim/manual/internals/protocols.md", names_table(entries, false));
     }
     const bool is_at_top =
@@ -493,7 +491,7 @@ TEST_CASE("the reference of system calls is current") {
   for (const auto& [support, title] :
        {std::pair(Support::partial, "Partly supported"), std::pair(Support::rejected, "Rejected"),
         std::pair(Support::full, "Fully supported")}) {
-    std::map<Words, std::set<std::string>> calls;  // by error and note
+    TreeMap<Words, TreeSet<std::string>> calls;  // by error and note
     for (const sim::real::Syscall* const row : sim::real::syscall_table()) {
       if (row == nullptr || row->support != support) continue;
       Words cells = {std::string(row->note)};

@@ -3,8 +3,8 @@
 
 #include <filesystem>
 #include <fstream>
-#include <set>
 
+#include "model/tree_map.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/commands/list.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
@@ -43,7 +43,7 @@ TEST_CASE("every fault, invariant, mechanism and top-level field has a valid exa
     fs::permissions(folder / name, fs::perms::owner_all);
   }
   CHECK_FALSE(problems_of_example(folder, "timeline: [{ crash: node-9 }]").empty());
-  const std::set<std::string> kinds = {"faults", "invariants", "mechanisms", "fields"};
+  const TreeSet<std::string> kinds = {"faults", "invariants", "mechanisms", "fields"};
   for (const ListKind& kind : list_kinds()) {
     if (!kinds.contains(kind.name)) continue;
     for (const ListEntry& entry : kind.entries()) {

@@ -58,15 +58,6 @@ bool is_below(const std::string& path, const std::string& folder) {
   return path.starts_with(folder + "/");
 }
 
-// The folder of the house that a file belongs to: `sim/kernel`, `protocols`, ...
-std::string house_folder(const std::string& path) {
-  const std::size_t first = path.find('/');
-  if (first == std::string::npos) return path;
-  const std::string top = path.substr(0, first);
-  if (top != "sim") return top;
-  return path.substr(0, path.find('/', first + 1));
-}
-
 // Who may include whom, and nothing else.
 const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"model", {}},
@@ -74,7 +65,9 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"scenarios", {"model"}},
     {"sim/distributions", {"model"}},
     {"sim/os", {"model"}},
-    {"sim/wire", {"model"}},
+    {"sim/servers/clients/wire", {"model", "sim/os"}},
+    {"sim/servers/images", {"model", "sim/os"}},
+    {"sim/system/programs", {"model"}},
     {"sim/serve", {"model", "protocols", "sim/os"}},
     {"sim/kernel", {"model"}},
     {"sim/history", {"model"}},
@@ -82,26 +75,89 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"sim/scenario", {"model"}},
     {"reports", {"model", "sim/history"}},
     {"sim/faults", {"model", "sim/kernel"}},
-    {"sim/linux", {"model", "sim/kernel", "sim/os"}},
+    {"sim/servers/linux",
+     {"model", "sim/kernel", "sim/os", "sim/servers/images", "sim/system/programs"}},
     {"sim/system", {"model", "sim/kernel", "sim/faults", "sim/history", "sim/invariants"}},
     {"sim/builtin",
      {"model", "protocols", "sim/kernel", "sim/faults", "sim/invariants", "sim/system"}},
     {"sim/hosting",
-     {"model", "sim/kernel", "sim/faults", "sim/linux", "sim/history", "sim/invariants", "sim/os",
-      "sim/system", "sim/wire"}},
+     {"model", "sim/kernel", "sim/faults", "sim/history", "sim/invariants", "sim/os", "sim/system",
+      "sim/system/programs"}},
+    {"sim/servers",
+     {"model", "sim/kernel", "sim/faults", "sim/history", "sim/invariants", "sim/os", "sim/system",
+      "sim/system/programs", "sim/hosting", "sim/servers/linux", "sim/servers/images",
+      "sim/servers/clients/wire"}},
     {"sim/run",
      {"model", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults", "reports",
       "sim/history", "sim/system"}},
+    {"sim/rerun",
+     {"model", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults", "reports", "sim/os",
+      "sim/system", "sim/run"}},
     // Comparing strategies needs the settings of the built-in store.
     {"sim/explore",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults", "reports",
-      "sim/os", "sim/system", "sim/builtin", "sim/run"}},
-    {"sim/play", {"model", "sim/kernel", "sim/scenario", "reports", "sim/run", "sim/explore"}},
+      "sim/os", "sim/system", "sim/builtin", "sim/run", "sim/rerun"}},
+    {"sim/play",
+     {"model", "sim/kernel", "sim/scenario", "reports", "sim/run", "sim/rerun", "sim/explore"}},
     {"sim/app",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults",
-      "sim/hosting", "sim/linux", "reports", "sim/os", "sim/run", "sim/explore", "sim/history",
-      "sim/serve", "sim/system", "sim/builtin", "sim/wire"}},
+      "sim/hosting", "reports", "sim/os", "sim/run", "sim/rerun", "sim/explore", "sim/history",
+      "sim/serve", "sim/system", "sim/system/programs", "sim/builtin"}},
+    // It is a command, too.
+    {"sim/init",
+     {"model",        "protocols",         "sim/kernel",          "sim/invariants",
+      "sim/scenario", "sim/faults",        "sim/hosting",         "reports",
+      "sim/os",       "sim/run",           "sim/rerun",           "sim/explore",
+      "sim/history",  "sim/system",        "sim/system/programs", "sim/app",
+      "sim/servers",  "sim/servers/linux", "sim/servers/images",  "sim/servers/clients/wire"}},
 };
+
+// The innermost directory of kMayInclude that has the file, or else its own directory.
+std::string house_folder(const std::string& path) {
+  std::string out = fs::path(path).parent_path().generic_string();
+  for (const auto& [folder, allowed] : kMayInclude) {
+    if (is_below(path, folder)) out = folder;  // An inner directory comes after the outer one.
+  }
+  return out;
+}
+
+// The runner is part 0, and has all that is not listed here.
+const std::vector<std::vector<std::string>> kLaterParts = {{"reports/campaign",
+                                                            "reports/comparison",
+                                                            "reports/explanation",
+                                                            "reports/export",
+                                                            "reports/html",
+                                                            "reports/measured",
+                                                            "sim/app/check",
+                                                            "sim/app/commands",
+                                                            "sim/app/compare",
+                                                            "sim/app/help",
+                                                            "sim/app/inputs",
+                                                            "sim/app/outputs",
+                                                            "sim/app/search",
+                                                            "sim/app/verify",
+                                                            "sim/explore",
+                                                            "sim/history/convergence",
+                                                            "sim/history/formats",
+                                                            "sim/history/kafka",
+                                                            "sim/history/locks",
+                                                            "sim/history/transactions",
+                                                            "sim/history/workloads",
+                                                            "sim/hosting",
+                                                            "sim/play",
+                                                            "sim/run/verify",
+                                                            "sim/scenario/schema",
+                                                            "sim/serve"},
+                                                           {"sim/init", "sim/servers"}};
+
+std::size_t part_of(const std::string& path) {
+  for (std::size_t i = 0; i < kLaterParts.size(); ++i) {
+    for (const std::string& folder : kLaterParts[i]) {
+      if (is_below(path, folder)) return i + 1;
+    }
+  }
+  return 0;
+}
 
 void check_includes(const Source& source, std::vector<std::string>& complaints) {
   static const std::regex include("^\\s*#\\s*include\\s+\"([^\"]+)\"");
@@ -110,6 +166,10 @@ void check_includes(const Source& source, std::vector<std::string>& complaints) 
     std::smatch match;
     if (!std::regex_search(source.lines[n], match, include)) continue;
     const std::string to = house_folder(match[1].str());
+    if (part_of(match[1]) > part_of(source.path)) {
+      complaints.push_back(source.path + ": " + match[1].str() + " belongs to a later part");
+      continue;
+    }
     // The clients and the vocabulary of files are the same for every system.
     const bool is_of_systems = from == "sim/run" || from == "sim/system" || from == "sim/builtin" ||
                                is_below(source.path, "sim/hosting/attach");
@@ -205,7 +265,7 @@ const std::vector<Ban> kBans = {
      "libm differs between machines; see model/math",
      {}},
     {R"(\bstd::(ranges::)?sort\s*\()",
-     "unstable: std::stable_sort, or say `no ties` and why above",
+     "unstable: algo::stable_sort, or say `no ties` and why above",
      {}},
     {R"(\b(throw|try|catch)\b)", "expected failure is a returned value", {}},
     {R"(\bthread_local\b)", "no hidden state", {}},
@@ -264,10 +324,44 @@ TEST_CASE("the include check notices a run, checker or kernel that knows a kind 
 
 TEST_CASE("the include check notices a simulated Linux that includes its adapters") {
   std::vector<std::string> complaints;
-  check_includes({"sim/hosting/a.cpp", {"#include \"sim/linux/kernel/linux.hpp\""}}, complaints);
+  check_includes({"sim/servers/host/a.cpp", {"#include \"sim/servers/linux/kernel/linux.hpp\""}},
+                 complaints);
   CHECK(complaints.empty());
-  check_includes({"sim/linux/kernel/a.cpp", {"#include \"sim/hosting/witness.hpp\""}}, complaints);
+  check_includes({"sim/servers/linux/kernel/a.cpp", {"#include \"sim/servers/witness.hpp\""}},
+                 complaints);
   CHECK(complaints.size() == 1);
+}
+
+TEST_CASE(
+    "the include check notices a runner that includes the search, and a search that includes "
+    "servers") {
+  const auto accepts = [](const std::string& from, const std::string& to) {
+    std::vector<std::string> complaints;
+    check_includes({from + "/a.cpp", {"#include \"" + to + "/b.hpp\""}}, complaints);
+    return complaints.empty();
+  };
+  CHECK(accepts("sim/app/commands", "sim/app/runner"));
+  CHECK(accepts("sim/init", "sim/app/outputs"));
+  CHECK_FALSE(accepts("sim/app/runner", "sim/app/commands"));
+  CHECK_FALSE(accepts("sim/app/cli", "sim/explore/fuzz"));
+  CHECK_FALSE(accepts("reports/run", "reports/html"));
+  CHECK_FALSE(accepts("sim/invariants", "sim/history/transactions"));
+  CHECK_FALSE(accepts("sim/app/commands", "sim/servers/images"));
+}
+
+TEST_CASE("sources use the containers and algorithms that are cheap to compile") {
+  const RE2 dear(R"(\bstd::(map<|set<|erase_if\(|ranges::(any_of|all_of|none_of|stable_sort)\())");
+  CHECK(RE2::PartialMatch("std::map<int, int> a;", dear));
+  std::vector<std::string> complaints;
+  for (const Source& source : sources_below(kCode)) {
+    if (source.path == "model/tree_map.hpp" || is_below(source.path, "sim/init/templates"))
+      continue;
+    for (const std::string& line : source.lines) {
+      if (RE2::PartialMatch(without_comment(line), dear))
+        complaints.push_back(source.path + ": see model/tree_map.hpp and model/algo.hpp: " + line);
+    }
+  }
+  report(complaints);
 }
 
 TEST_CASE("no directory of sim/run includes one above it") {

@@ -28,8 +28,8 @@
 #include <vector>
 
 #include "sim/kernel/kernel.hpp"
-#include "sim/wire/s3_signature.hpp"
-#include "sim/wire/tls.hpp"
+#include "sim/servers/clients/wire/s3_signature.hpp"
+#include "sim/servers/clients/wire/tls.hpp"
 #include "tests/support/machines.hpp"
 
 namespace rejoin::app::guard_test {

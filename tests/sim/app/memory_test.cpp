@@ -1,10 +1,10 @@
 // Whose memory a cluster must fit into.
 #include "sim/app/memory.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <filesystem>
-#include <map>
 
 #include "tests/support/process.hpp"
 
@@ -12,7 +12,7 @@ namespace rejoin::app::memory_test {
 namespace {
 
 // A machine with 8 GiB, half of which is available, and with these further files.
-HostMemory memory_with(std::map<std::string, std::string> files) {
+HostMemory memory_with(TreeMap<std::string, std::string> files) {
   const test::Scratch root;
   files["proc/meminfo"] = "MemTotal: 8388608 kB\nHugePages_Total: 0\nMemAvailable: 4194304 kB\n";
   for (const auto& [name, text] : files) {

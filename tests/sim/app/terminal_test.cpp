@@ -1,4 +1,5 @@
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/search/progress.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/explore/signature.hpp"
+#include "sim/rerun/signature.hpp"
 
 #include <doctest/doctest.h>
 

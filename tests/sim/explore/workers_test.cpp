@@ -1,4 +1,5 @@
-#include "sim/explore/workers.hpp"
+#include "sim/rerun/workers.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <signal.h>
@@ -6,7 +7,6 @@
 
 #include <cstdio>
 #include <cstdlib>
-#include <map>
 #include <string>
 
 namespace rejoin::sim::workers_test {
@@ -44,8 +44,8 @@ Bytes work(ByteView task) {
   return bytes_of("done " + text);
 }
 
-std::map<std::uint64_t, Workers::Answer> all_answers(Workers& workers) {
-  std::map<std::uint64_t, Workers::Answer> out;
+TreeMap<std::uint64_t, Workers::Answer> all_answers(Workers& workers) {
+  TreeMap<std::uint64_t, Workers::Answer> out;
   while (workers.open() != 0) {
     if (auto answer = workers.next(std::chrono::seconds(5))) out[answer->task] = *answer;
   }
@@ -149,7 +149,7 @@ TEST_CASE("workers: a process is replaced after so many tasks, and large ones ar
   const std::string large(3'000'000, 'x');
   for (std::uint64_t i = 0; i < 4; ++i) workers.submit(i, bytes_of(large));
   const auto answers = all_answers(workers);
-  std::map<std::string, int> tasks_of;
+  TreeMap<std::string, int> tasks_of;
   for (const auto& [task, answer] : answers) {
     const std::string reply = text_of(answer.reply);
     const std::size_t space = reply.find(' ');

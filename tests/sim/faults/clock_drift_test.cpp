@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
-#include <map>
-
+#include "model/tree_map.hpp"
 #include "tests/sim/faults/rig.hpp"
 
 namespace rejoin::sim::clock_drift_test {
@@ -21,7 +20,7 @@ struct Readings {
     };
   }
   [[nodiscard]] Duration at(Duration time) const { return off.at(at_time(time)); }
-  std::map<MonotonicTime, Duration> off;
+  TreeMap<MonotonicTime, Duration> off;
 };
 
 Params drift_of(std::int64_t ppm) {

@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 
 namespace descriptions_test {
@@ -9,7 +10,7 @@ using namespace rejoin::sim;
 
 namespace {
 
-std::string described(std::string_view name, const std::map<std::string_view, std::string>& given) {
+std::string described(std::string_view name, const TreeMap<std::string_view, std::string>& given) {
   const FaultSpec& fault = *Faults::find(name);
   Params params = default_params(fault.params);
   for (const ParamSpec& spec : fault.params) {

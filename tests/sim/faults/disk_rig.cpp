@@ -1,6 +1,7 @@
 #include "tests/sim/faults/disk_rig.hpp"
 
-#include <algorithm>
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::testing {
 
@@ -34,12 +35,12 @@ void DiskRig::run() {
 }
 
 std::size_t DiskRig::count(char c) const {
-  return static_cast<std::size_t>(std::count(journal.begin(), journal.end(), c));
+  return static_cast<std::size_t>(algo::count(journal, c));
 }
 
-std::map<std::string, Duration> DiskRig::sync_times() const {
-  std::map<std::string, MonotonicTime> requested;
-  std::map<std::string, Duration> out;
+TreeMap<std::string, Duration> DiskRig::sync_times() const {
+  TreeMap<std::string, MonotonicTime> requested;
+  TreeMap<std::string, Duration> out;
   for (const SeenFact& fact : rig.machines.recorder.facts) {
     if (fact.source.node != NodeId(2)) continue;
     const std::string number = fact.text.substr(fact.text.find('{') + 1);

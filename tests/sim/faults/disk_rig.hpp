@@ -2,9 +2,9 @@
 // again, and how its operations ended.
 #pragma once
 
-#include <map>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "tests/sim/faults/rig.hpp"
 
 namespace rejoin::sim::testing {
@@ -20,7 +20,7 @@ struct DiskRig {
   void run();
   [[nodiscard]] std::size_t count(char c) const;
   // How long each sync of the node took that it was told of; by its number.
-  [[nodiscard]] std::map<std::string, Duration> sync_times() const;
+  [[nodiscard]] TreeMap<std::string, Duration> sync_times() const;
 
   FaultRig rig;
   std::string journal;  // as last read at a start: an x for each tick

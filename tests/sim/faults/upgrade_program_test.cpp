@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "tests/sim/faults/operated_node.hpp"
 
 namespace rejoin::sim::upgrade_program_fault_test {
@@ -22,7 +21,7 @@ TEST_CASE("upgrade-program goes on to the next node only when the previous one i
     CHECK(first.calls == OperatedNode::Calls{"start", "install ./v2", "stop TERM"});
     if (!comes_back) first.stage_at_start = Operable::Stage::starting;
     rig.run_until(at_time(300s));
-    CHECK(std::ranges::count(second.calls, "install ./v2") == (comes_back ? 1 : 0));
+    CHECK(algo::count(second.calls, "install ./v2") == (comes_back ? 1 : 0));
     CHECK(rig.did() == (comes_back ? 2 : 0));
   }
 }

@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "model/tree_map.hpp"
 #include "tests/sim/history/histories.hpp"
 
 namespace rejoin::sim::history::testing::atomic {
@@ -22,7 +23,7 @@ inline Script simulate(std::string_view model, const Clients& clients,
   Script out;
   out.history.place = History::Place::request;
   std::vector<Op>& operations = out.history.operations;
-  std::map<std::uint32_t, std::size_t> open;
+  TreeMap<std::uint32_t, std::size_t> open;
   for (std::uint64_t moment = 1; operations.size() < clients.operations || !open.empty();
        ++moment) {
     Turn dice(ClientId(1), 1, (clients.seed << 32U) + 2 * moment);
@@ -56,7 +57,7 @@ inline Script simulate(std::string_view model, const Clients& clients,
 
 // A correct store for the models register, cas-register and kv.
 struct Store {
-  std::map<Datum, Datum> values;
+  TreeMap<Datum, Datum> values;
 
   void operator()(MicroOp& op) {
     Datum& value = values[op.key];

@@ -4,12 +4,12 @@
 #include <doctest/doctest.h>
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/history/json.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
@@ -17,7 +17,7 @@
 
 namespace rejoin::sim::history::testing {
 
-using Settings = std::map<std::string, std::string>;
+using Settings = TreeMap<std::string, std::string>;
 using Codes = std::vector<std::string>;
 
 inline Datum json(std::string_view text) {
@@ -102,8 +102,8 @@ class Script {
 
  private:
   std::uint64_t line_ = 0;
-  std::map<std::uint32_t, std::size_t> open_;
-  std::map<std::uint32_t, std::uint32_t> sessions_;
+  TreeMap<std::uint32_t, std::size_t> open_;
+  TreeMap<std::uint32_t, std::uint32_t> sessions_;
 };
 
 }  // namespace rejoin::sim::history::testing

@@ -1,3 +1,4 @@
+#include "model/algo.hpp"
 #include "sim/history/linearizability/search.hpp"
 
 #include <doctest/doctest.h>
@@ -183,13 +184,13 @@ std::vector<Call> part_of(const std::vector<Call>& calls, const Witness& witness
   for (const std::size_t i : witness.operations) {
     out.push_back(calls[i]);
     if (const auto after = calls[i].after) {
-      const auto place = std::find(witness.operations.begin(), witness.operations.end(), *after);
+      const auto place = algo::find(witness.operations, *after);
       out.back().after.reset();
       if (place != witness.operations.end()) {
         out.back().after = static_cast<std::size_t>(place - witness.operations.begin());
       }
     }
-    if (std::find(witness.blind.begin(), witness.blind.end(), i) != witness.blind.end()) {
+    if (algo::find(witness.blind, i) != witness.blind.end()) {
       out.back().kind = CallKind::write;
     }
     if (calls[i].returned > calls[witness.breaker].returned) out.back().returned.reset();
@@ -382,7 +383,7 @@ TEST_CASE("a long history of a register passes; one value read too late makes a 
   const auto reads_value = [](const Call& call) {
     return call.kind == CallKind::read && call.returned && call.version != kAbsent;
   };
-  const auto first = std::find_if(calls.begin(), calls.end(), reads_value);
+  const auto first = algo::find_if(calls, reads_value);
   const auto last = std::find_if(calls.rbegin(), calls.rend(), reads_value);
   last->version = first->version;
   REQUIRE(linearize(calls).verdict == Linearizability::not_linearizable);

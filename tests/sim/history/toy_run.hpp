@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "tests/sim/history/histories.hpp"
 
 namespace rejoin::sim::history::testing {
@@ -50,7 +51,7 @@ class ToyRun {
   [[nodiscard]] Codes codes() const { return script.codes(options_.model, options_.settings); }
   [[nodiscard]] bool finds(const std::string& code) const {
     const Codes all = codes();
-    return std::find(all.begin(), all.end(), code) != all.end();
+    return algo::find(all, code) != all.end();
   }
 
   Script script;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/history/transactions/cycles.hpp"
 #include "sim/history/workload.hpp"
 
@@ -46,7 +47,7 @@ struct Sample {
           edges.push_back({source, each.end, kNone, Dependency::rw});
       }
     }
-    std::erase_if(edges, [](const Edge& edge) { return edge.from.vertex == edge.to.vertex; });
+    algo::erase_if(edges, [](const Edge& edge) { return edge.from.vertex == edge.to.vertex; });
     shortest.fill(kNone);
     for (std::uint32_t start = 0; start < kSize; ++start) extend(start, start, 0);
   }
@@ -81,7 +82,7 @@ struct Sample {
       REQUIRE(edge.to.vertex == cycle.edges[(i + 1) % cycle.edges.size()].from.vertex);
       REQUIRE((visited >> edge.to.vertex & 1U) == 0);
       visited |= 1U << edge.to.vertex;
-      REQUIRE(std::any_of(edges.begin(), edges.end(), [&](const Edge& each) {
+      REQUIRE(algo::any_of(edges, [&](const Edge& each) {
         return each.from.vertex == edge.from.vertex && each.to.vertex == edge.to.vertex &&
                each.kind == edge.kind;
       }));

@@ -1,13 +1,13 @@
 // The transaction checker against a search over all orders, which knows nothing of dependencies.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "sim/history/transactions/checker.hpp"
 #include "tests/sim/history/histories.hpp"
@@ -77,7 +77,7 @@ class BruteForce {
 
  private:
   [[nodiscard]] bool is_placed(const Op& op) const {
-    return std::find(order_.begin(), order_.end(), &op) != order_.end();
+    return algo::find(order_, &op) != order_.end();
   }
 
   [[nodiscard]] bool precedes(const Op& a, const Op& b) const {
@@ -227,7 +227,7 @@ History random_history(std::uint64_t seed, Recipe recipe) {
 bool is_read_atomic(const std::vector<Op>& ops, std::vector<const Op*>& order) {
   bool is_done = true;
   for (const Op& op : ops) {
-    if (op.outcome == Outcome::failed || std::ranges::count(order, &op) != 0) continue;
+    if (op.outcome == Outcome::failed || algo::count(order, &op) != 0) continue;
     is_done = is_done && op.outcome != Outcome::ok;
     bool fits = op.outcome == Outcome::unknown;
     for (std::uint32_t subset = 0; !fits && subset < 1U << order.size(); ++subset) {

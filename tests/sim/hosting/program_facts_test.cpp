@@ -1,9 +1,9 @@
 // From a program's text to its facts, and from those to the record of a run. No process is started.
 #include "model/records/program_facts.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <functional>
 #include <string>
 #include <utility>
@@ -119,11 +119,11 @@ TEST_CASE("a warning is in the report and in the log, where a step can wait for 
       },
       "{ when: { logged: ours }, crash: node-1 }");
   const auto count = [&record](const Diagnosis& wanted) {
-    return std::ranges::count(record.diagnoses, wanted);
+    return algo::count(record.diagnoses, wanted);
   };
   CHECK(count({"reported", "mine"}) == 1);
   CHECK(count({"other-version", "ours", {{"found", "2"}}}) == 1);
-  CHECK(std::ranges::count(record.diagnoses, "reported", &Diagnosis::code) == 1);
+  CHECK(algo::count(record.diagnoses, "reported", &Diagnosis::code) == 1);
   CHECK(record.unmet().empty());
   REQUIRE(record.log.size() == 3);
   CHECK(record.log.back().text == "rejoin: warning: ours");

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/records/citations.hpp"
 
 namespace rejoin::sim {
@@ -23,7 +24,7 @@ inline void check_citations(const Violation& violation) {
   const std::vector<RequestId> cited = citations_of(wordless).requests;
   for (const RequestId id : requests_named_in(text)) {
     CAPTURE(to_name(id));
-    CHECK(std::ranges::count(cited, id) == 1);
+    CHECK(algo::count(cited, id) == 1);
   }
 }
 

@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "tests/sim/invariants/raft_facts.hpp"
 #include "tests/sim/invariants/story.hpp"
@@ -11,7 +12,7 @@ namespace codes_test {
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
-using Fields = std::map<std::string, std::string>;
+using Fields = TreeMap<std::string, std::string>;
 
 namespace {
 

@@ -1,7 +1,7 @@
 #include "tests/sim/invariants/story.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "tests/sim/invariants/citations.hpp"
-
-#include <algorithm>
 
 namespace rejoin::sim {
 
@@ -10,7 +10,7 @@ RequestId request(std::uint32_t client, std::uint64_t n) {
 }
 
 Story::Story(std::vector<std::string> invariants, const ClusterShape& shape,
-             const std::map<std::string, Params>& params)
+             const TreeMap<std::string, Params>& params)
     : shape_(shape), judges_(shape, invariants, params) {}
 
 Story::Story(Story&&) noexcept = default;
@@ -255,7 +255,7 @@ FactSource Story::client(const Operation& operation) {
 }
 
 ResultKind Story::found(const std::vector<RequestId>& observed) const {
-  const bool nothing = std::all_of(observed.begin(), observed.end(), [this](RequestId id) {
+  const bool nothing = algo::all_of(observed, [this](RequestId id) {
     const Operation* const seen = world().find_write(id);
     return seen != nullptr && seen->kind == OperationKind::remove;
   });

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/judges.hpp"
 
 namespace rejoin::sim {
@@ -20,7 +21,7 @@ RequestId request(std::uint32_t client, std::uint64_t n);
 class Story {
  public:
   explicit Story(std::vector<std::string> invariants = {}, const ClusterShape& shape = {},
-                 const std::map<std::string, Params>& params = {});
+                 const TreeMap<std::string, Params>& params = {});
   Story(Story&&) noexcept;
   ~Story();
 
@@ -102,8 +103,8 @@ class Story {
   Judges judges_;
   MonotonicTime now_{};
   std::uint64_t event_ = 0;
-  std::map<std::uint32_t, std::uint64_t> seqs_;
-  std::map<RequestId, Operation> operations_;
+  TreeMap<std::uint32_t, std::uint64_t> seqs_;
+  TreeMap<RequestId, Operation> operations_;
 };
 
 // Exactly one violation, with this sentence, and evidence in order of time.

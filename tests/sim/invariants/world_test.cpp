@@ -1,4 +1,6 @@
 #include "sim/invariants/world.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
@@ -306,9 +308,8 @@ TEST_CASE("older is a strict partial order, and the closure of its two causes") 
     for (std::size_t a = 0; a < n; ++a) {
       for (std::size_t b = 0; b < n; ++b) {
         const auto& context = history.writes[b].context;
-        expected[a][b] =
-            history.orders[a].acknowledged < world.invocation(history.writes[b]) ||
-            std::find(context.begin(), context.end(), history.writes[a].id) != context.end();
+        expected[a][b] = history.orders[a].acknowledged < world.invocation(history.writes[b]) ||
+                         algo::find(context, history.writes[a].id) != context.end();
       }
     }
     for (std::size_t k = 0; k < n; ++k) {
@@ -334,16 +335,15 @@ TEST_CASE("the newest acknowledged are the maximal ones of those acknowledged in
     const Story story = random_history();
     const World& world = story.world();
     const MonotonicTime time(*rc::gen::inRange<std::int64_t>(0, 40) * Duration(1ms));
-    std::set<RequestId> expected;
+    TreeSet<RequestId> expected;
     const auto& writes = world.keys().at(kKey).writes;
     const auto in_time = [&](const Operation& w) { return w.returned && *w.returned < time; };
     for (const Operation& a : writes) {
-      const bool beaten = std::any_of(writes.begin(), writes.end(), [&](const Operation& b) {
-        return in_time(b) && world.older(a.id, b.id);
-      });
+      const bool beaten = algo::any_of(
+          writes, [&](const Operation& b) { return in_time(b) && world.older(a.id, b.id); });
       if (in_time(a) && !beaten) expected.insert(a.id);
     }
-    std::set<RequestId> found;
+    TreeSet<RequestId> found;
     for (const Operation* w : world.newest_acknowledged(kKey, time)) found.insert(w->id);
     RC_ASSERT(found == expected);
   }));

@@ -1,9 +1,9 @@
 #include <doctest/doctest.h>
 
-#include <map>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "tests/support/machines.hpp"
 
 namespace rejoin::sim::determinism_test {
@@ -33,7 +33,7 @@ class Trace final : public TraceSink {
   TraceEvent last;
   std::uint64_t facts = 0;
   std::uint64_t sends = 0;
-  std::map<DropReason, std::uint64_t> drops;
+  TreeMap<DropReason, std::uint64_t> drops;
 };
 
 // Every node tells every other each 10 ms, logs what it hears and syncs its log.
@@ -154,7 +154,7 @@ TEST_CASE("events at one instant are ordered by a keyed hash, or by arrival with
 }
 
 // When each message of node 2 to node 3 arrives, with or without node 1 sending to all.
-std::map<std::string, MonotonicTime> arrivals(bool with_node_1) {
+TreeMap<std::string, MonotonicTime> arrivals(bool with_node_1) {
   KernelOptions options;
   options.network.bandwidth_bytes_per_s = 0;
   options.network.loss = Share{200'000};
@@ -166,7 +166,7 @@ std::map<std::string, MonotonicTime> arrivals(bool with_node_1) {
       }
     };
   }
-  std::map<std::string, MonotonicTime> at;
+  TreeMap<std::string, MonotonicTime> at;
   machines.script(3).message = [&](Env& env, Address from, ByteView frame) {
     if (from == Address(2)) at[text_of(frame)] = env.now();
   };

@@ -2,10 +2,10 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include <algorithm>
-#include <set>
 #include <string>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/disk.hpp"
 #include "tests/support/machines.hpp"
 
@@ -139,12 +139,12 @@ TEST_CASE("a trouble that leaves so many bytes free ends with its effect") {
 }
 
 // Which of 200 syncs fail, by troubles of these keys; and how often each has done it.
-std::set<int> failures(const std::vector<std::uint64_t>& keys, std::vector<std::uint64_t>& did) {
+TreeSet<int> failures(const std::vector<std::uint64_t>& keys, std::vector<std::uint64_t>& did) {
   Bench bench;
   for (const std::uint64_t key : keys) {
     bench.disk.trouble(EffectId(key), {.sync_errors = {300'000}}, key);
   }
-  std::set<int> out;
+  TreeSet<int> out;
   for (int n = 0; n < 200; ++n) {
     if (bench.write("log", "x") == IoStatus::failed) out.insert(n);
   }
@@ -154,11 +154,11 @@ std::set<int> failures(const std::vector<std::uint64_t>& keys, std::vector<std::
 
 TEST_CASE("two equal troubles strike by draws of their own, and each counts what it did") {
   std::vector<std::uint64_t> did;
-  const std::set<int> first = failures({1}, did);
-  const std::set<int> second = failures({2}, did);
-  const std::set<int> both = failures({1, 2}, did);
+  const TreeSet<int> first = failures({1}, did);
+  const TreeSet<int> second = failures({2}, did);
+  const TreeSet<int> both = failures({1, 2}, did);
   CHECK(first != second);
-  std::set<int> either = first;
+  TreeSet<int> either = first;
   either.insert(second.begin(), second.end());
   CHECK(both == either);
   CHECK(did ==
@@ -201,7 +201,7 @@ TEST_CASE("a disk's troubles count what they did, and nothing that only could ha
 }
 
 TEST_CASE("a sync that fails has written its bytes, or they are a hole after the next power cut") {
-  std::set<std::string> found;
+  TreeSet<std::string> found;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     Bench bench(seed);
     (void)bench.write("log", "kept");
@@ -215,11 +215,11 @@ TEST_CASE("a sync that fails has written its bytes, or they are a hole after the
     bench.crash();
     found.insert(bench.read("log"));
   }
-  CHECK((found == std::set<std::string>{"kept-torn-behind", "kept" + zeros(6) + "behind"}));
+  CHECK((found == TreeSet<std::string>{"kept-torn-behind", "kept" + zeros(6) + "behind"}));
 }
 
 TEST_CASE("a replace that fails has happened or not, whole") {
-  std::set<std::string> found;
+  TreeSet<std::string> found;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     Bench bench(seed);
     (void)bench.replace("state", "old");
@@ -230,11 +230,11 @@ TEST_CASE("a replace that fails has happened or not, whole") {
     CHECK(bench.read("state") == seen);
     found.insert(seen);
   }
-  CHECK((found == std::set<std::string>{"old", "new"}));
+  CHECK((found == TreeSet<std::string>{"old", "new"}));
 }
 
 TEST_CASE("a lost sync answers ok, is read back, and is lost with the power") {
-  std::set<std::size_t> lengths;
+  TreeSet<std::size_t> lengths;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     Bench bench(seed);
     (void)bench.write("log", "kept");
@@ -254,7 +254,7 @@ TEST_CASE("a lost sync answers ok, is read back, and is lost with the power") {
 }
 
 TEST_CASE("an honest sync of the same file makes what was lost durable, that of another does not") {
-  std::set<std::string> others;
+  TreeSet<std::string> others;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     Bench bench(seed);
     bench.disk.trouble(kTrouble, {.lost_syncs = kAlways}, kKey);
@@ -276,7 +276,7 @@ TEST_CASE("an honest sync of the same file makes what was lost durable, that of 
 }
 
 TEST_CASE("replaces that were lost fall back to any content before them, whole") {
-  std::set<std::string> found;
+  TreeSet<std::string> found;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     Bench bench(seed);
     (void)bench.replace("state", "zero");
@@ -289,7 +289,7 @@ TEST_CASE("replaces that were lost fall back to any content before them, whole")
     (void)bench.replace("state", "after");
     CHECK(bench.read("state") == "after");
   }
-  CHECK((found == std::set<std::string>{"zero", "one", "two"}));
+  CHECK((found == TreeSet<std::string>{"zero", "one", "two"}));
 }
 
 TEST_CASE("a misdirected write goes over older bytes, and its own place is a hole") {
@@ -324,7 +324,7 @@ TEST_CASE("a misdirected write goes over older bytes, and its own place is a hol
 }
 
 TEST_CASE("a misdirected replace leaves the file as it was before, once the power was gone") {
-  std::set<std::string> found;
+  TreeSet<std::string> found;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     Bench bench(seed);
     (void)bench.replace("state", "old");
@@ -359,19 +359,19 @@ TEST_CASE("reads fail, answer with another place's bytes or a flipped bit; the d
     bench.disk.trouble(kTrouble, {.misdirected_reads = kAlways}, kKey);
     const std::string elsewhere = bench.read("state");
     CHECK(elsewhere.size() == content.size());
-    CHECK(std::count(elsewhere.begin(), elsewhere.end(), 'o') == 400);
+    CHECK(algo::count(elsewhere, 'o') == 400);
     CHECK(bench.disk.end(kTrouble));
 
     bench.disk.trouble(kTrouble, {.read_rot = kAlways}, kKey);
     const std::string rotten = bench.read("state");
-    CHECK(std::count(rotten.begin(), rotten.end(), 'c') == 999);
+    CHECK(algo::count(rotten, 'c') == 999);
     CHECK(bench.disk.end(kTrouble));
     CHECK(bench.read("state") == content);
   }
 }
 
 TEST_CASE("torn sectors: any of the unsynced sectors survive, the last one with garbage") {
-  std::set<std::string> shapes;
+  TreeSet<std::string> shapes;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     Bench bench(seed);
     (void)bench.write("log", std::string(100, 'd'));
@@ -388,7 +388,7 @@ TEST_CASE("torn sectors: any of the unsynced sectors survive, the last one with 
       shape += whole ? 'u' : sector == zeros(sector.size()) ? '0' : 'g';
     }
     CHECK((shape.empty() || shape.back() == 'g'));
-    CHECK(std::count(shape.begin(), shape.end(), 'g') == (shape.empty() ? 0 : 1));
+    CHECK(algo::count(shape, 'g') == (shape.empty() ? 0 : 1));
     shapes.insert(shape);
   }
   CHECK(shapes.contains(""));
@@ -398,8 +398,8 @@ TEST_CASE("torn sectors: any of the unsynced sectors survive, the last one with 
 }
 
 TEST_CASE("a process that dies alone loses no byte, and makes none durable") {
-  std::set<std::string> states;
-  std::set<std::size_t> lengths;
+  TreeSet<std::string> states;
+  TreeSet<std::size_t> lengths;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     Bench bench(seed);
     (void)bench.write("log", "synced");
@@ -412,7 +412,7 @@ TEST_CASE("a process that dies alone loses no byte, and makes none durable") {
     bench.crash();
     lengths.insert(bench.read("log").size());
   }
-  CHECK((states == std::set<std::string>{"old", "new"}));
+  CHECK((states == TreeSet<std::string>{"old", "new"}));
   CHECK(*lengths.begin() == 6);
   CHECK(*lengths.rbegin() == 13);
 

@@ -2,14 +2,13 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include <algorithm>
-#include <map>
-#include <set>
 #include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "tests/support/machines.hpp"
 
 namespace rejoin::sim::effects_test {
@@ -203,8 +202,8 @@ TEST_CASE("a slow host is a queue with one server, in order of arrival") {
   machines.run();
   REQUIRE(heard.size() == 5);
   // The handshake of the stream takes a while: what counts is the distance.
-  const auto a = std::find_if(heard.begin(), heard.end(), [](auto& h) { return h.what == "a"; });
-  const auto b = std::find_if(heard.begin(), heard.end(), [](auto& h) { return h.what == "bb"; });
+  const auto a = algo::find_if(heard, [](auto& h) { return h.what == "a"; });
+  const auto b = algo::find_if(heard, [](auto& h) { return h.what == "bb"; });
   REQUIRE(a != heard.end());
   REQUIRE(b != heard.end());
   CHECK(b->at - a->at == 4ms);
@@ -368,7 +367,7 @@ TEST_CASE("facts carry true times, whatever clock their process has") {
 // ---- Losses ----------------------------------------------------------------------------------
 
 TEST_CASE("a process that dies alone leaves what it had appended, a machine only what was synced") {
-  std::set<std::string> machine;
+  TreeSet<std::string> machine;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     for (const CrashScope scope : {CrashScope::machine, CrashScope::process}) {
       Machines machines(options_of(seed), 1);
@@ -390,13 +389,13 @@ TEST_CASE("a process that dies alone leaves what it had appended, a machine only
 }
 
 // Which of these files are there after a restart with that wipe.
-std::set<std::string> kept_after(Wipe wipe, std::uint64_t seed, std::string& part) {
+TreeSet<std::string> kept_after(Wipe wipe, std::uint64_t seed, std::string& part) {
   const std::vector<std::string> files = {"membership.identity", "raft.log",
                                           "raft.snapshot-1",     "store.log",
                                           "store.snapshot",      "sync.state"};
   Machines machines(options_of(seed), 1);
   for (const std::string& file : files) machines.kernel.provision(kFirst, file, as_bytes("x"));
-  std::set<std::string> kept;
+  TreeSet<std::string> kept;
   machines.script(1).start = [&](Env& env) {
     for (std::size_t i = 0; i < files.size(); ++i) {
       env.read(files[i], IoToken(std::uint64_t{1} << 56U | i));
@@ -414,7 +413,7 @@ std::set<std::string> kept_after(Wipe wipe, std::uint64_t seed, std::string& par
 }
 
 TEST_CASE("a wipe takes all, what consensus keeps, what the store keeps, or each file or not") {
-  using Files = std::set<std::string>;
+  using Files = TreeSet<std::string>;
   const Files consensus = {"membership.identity", "raft.log", "raft.snapshot-1"};
   const Files data = {"store.log", "store.snapshot", "sync.state"};
   std::string part;
@@ -424,7 +423,7 @@ TEST_CASE("a wipe takes all, what consensus keeps, what the store keeps, or each
   CHECK(part.find("consensus") != std::string::npos);
   CHECK(kept_after(Wipe::data, 1, part) == consensus);
   CHECK(part.find("data") != std::string::npos);
-  std::set<std::size_t> sizes;
+  TreeSet<std::size_t> sizes;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     sizes.insert(kept_after(Wipe::half, seed, part).size());
   }
@@ -438,7 +437,7 @@ TEST_CASE("a wipe takes all, what consensus keeps, what the store keeps, or each
 TEST_CASE("what half a wipe takes is of whoever wiped, whatever starts there were before") {
   const auto kept = [](bool restarted_before, std::uint64_t key) {
     Machines machines(options_of(), 1);
-    std::set<std::uint64_t> found;
+    TreeSet<std::uint64_t> found;
     for (std::uint64_t n = 0; n < 64; ++n) {
       machines.kernel.provision(kFirst, "file-" + std::to_string(n), as_bytes("x"));
     }
@@ -512,7 +511,7 @@ TEST_CASE("a twin is a second machine: a disk, a fate and draws of its own, fact
   for (const bool copy : {true, false}) {
     Machines machines(options_of(), 1);
     std::vector<std::pair<Address, std::string>> found;
-    std::set<std::uint64_t> draws;
+    TreeSet<std::uint64_t> draws;
     machines.kernel.provision(kFirst, "id", as_bytes("me"));
     machines.script(1).start = [&](Env& env) {
       draws.insert(env.random("election", 1, 1));
@@ -550,7 +549,7 @@ TEST_CASE("the address of a twin or a move is of whoever asked, however many the
   crowded.start_all();
   machines.run();
   crowded.run();
-  std::set<Address> others;
+  TreeSet<Address> others;
   for (std::uint64_t key = 10; key < 30; ++key)
     others.insert(crowded.kernel.twin(kFirst, true, key));
   CHECK(others.size() == 20);
@@ -577,7 +576,7 @@ TEST_CASE(
     (void)env.wall_now();
     send_text(env, kSecond, "x", id.value);
   };
-  std::map<std::string, EffectId> effects;
+  TreeMap<std::string, EffectId> effects;
   machines.at(at_time(100us), [&] {
     effects["pause"] = machines.kernel.pause(kSecond);
     effects["idle pause"] = machines.kernel.pause(Address(9));

@@ -2,10 +2,10 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "tests/support/machines.hpp"
 
 namespace rejoin::sim::host_test {
@@ -49,7 +49,7 @@ ReadBack after_crash(const Script& first, MonotonicTime crash_at, const std::str
 }
 
 TEST_CASE("what was synced survives a crash, of the rest a prefix of any length") {
-  std::set<std::size_t> lengths;
+  TreeSet<std::size_t> lengths;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     Script first;
     first.start = [](Env& env) {
@@ -66,11 +66,11 @@ TEST_CASE("what was synced survives a crash, of the rest a prefix of any length"
     CHECK(found.content.size() >= 7);
     lengths.insert(found.content.size());
   }
-  CHECK(lengths == std::set<std::size_t>{7, 8, 9, 10, 11, 12});
+  CHECK(lengths == TreeSet<std::size_t>{7, 8, 9, 10, 11, 12});
 }
 
 TEST_CASE("a sync that had not completed at the crash promises nothing") {
-  std::set<std::size_t> lengths;
+  TreeSet<std::size_t> lengths;
   bool absent = false;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     Script first;
@@ -86,21 +86,21 @@ TEST_CASE("a sync that had not completed at the crash promises nothing") {
       CHECK(found.content.empty());
     }
   }
-  CHECK(lengths == std::set<std::size_t>{0, 1, 2, 3});
+  CHECK(lengths == TreeSet<std::size_t>{0, 1, 2, 3});
   CHECK(absent);
 }
 
 TEST_CASE("a replace under way at the crash leaves the old content or the new, whole") {
   // The first is done within 0.4 ms; the second is a millisecond on the bus.
   const std::string renewed(500'000, 'n');
-  std::set<std::string> contents;
+  TreeSet<std::string> contents;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     Script first;
     first.start = [](Env& env) { env.replace("state", as_bytes("old"), kReplaced); };
     first.io = [&](Env& env, const IoDone&) { env.replace("state", as_bytes(renewed), kReplaced); };
     contents.insert(after_crash(first, at_time(900us), "state", seed).content);
   }
-  CHECK((contents == std::set<std::string>{"old", renewed}));
+  CHECK((contents == TreeSet<std::string>{"old", renewed}));
 }
 
 TEST_CASE("a replace that completed survives, and so does a file that was removed not") {

@@ -1,9 +1,9 @@
 #include "sim/kernel/network/link_set.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include <algorithm>
 #include <set>
 #include <vector>
 
@@ -100,8 +100,7 @@ TEST_CASE("the count of links of several sets is that of trying every pair") {
     std::uint64_t tried = 0;
     for (const Address from : hosts) {
       for (const Address to : hosts) {
-        tried += std::any_of(sets.begin(), sets.end(),
-                             [&](const LinkSet& set) { return set.contains(from, to); })
+        tried += algo::any_of(sets, [&](const LinkSet& set) { return set.contains(from, to); })
                      ? 1U
                      : 0U;
       }

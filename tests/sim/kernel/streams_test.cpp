@@ -1,10 +1,11 @@
 #include "sim/kernel/network/streams.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <map>
 #include <numeric>
 #include <string>
 #include <vector>
@@ -238,7 +239,7 @@ TEST_CASE("a large message stalls more often: each of its segments may be lost")
     return out;
   };
   const auto count = [](const std::vector<bool>& flags) {
-    return static_cast<double>(std::count(flags.begin(), flags.end(), true));
+    return static_cast<double>(algo::count(flags, true));
   };
   // 1 segment: 1%, sigma 6.3. 14,600 bytes: 1 - 0.99^10 = 9.56%, sigma 18.6. 4 sigma each.
   CHECK(std::abs(count(stalled(1'460, 10'000)) - 40) < 26);
@@ -268,7 +269,7 @@ TEST_CASE("all of a stream's segments lost is a reset, none of them a message") 
 // ---- Under every mix of faults -------------------------------------------------------------
 
 struct Journal {
-  std::map<std::uint64_t, MonotonicTime> sent;
+  TreeMap<std::uint64_t, MonotonicTime> sent;
   std::vector<MonotonicTime> crashes;
 };
 
@@ -351,7 +352,7 @@ TEST_CASE("under crashes and resets, what follows a gap was sent after the break
     const std::vector<std::uint64_t> heard = wire.identities();
     RC_ASSERT(std::is_sorted(heard.begin(), heard.end()));
     // Each has one fate, and once.
-    std::map<std::uint64_t, MonotonicTime> lost;
+    TreeMap<std::uint64_t, MonotonicTime> lost;
     for (const Dropped& item : wire.dropped) {
       RC_ASSERT(item.reason == DropReason::reset);
       RC_ASSERT(lost.emplace(item.identity, item.at).second);

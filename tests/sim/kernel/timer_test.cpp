@@ -2,10 +2,10 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <map>
 #include <vector>
 
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/engine.hpp"
 #include "tests/support/machines.hpp"
 
@@ -60,7 +60,7 @@ TEST_CASE("any sequence of arms and disarms fires what a plain table of deadline
         rc::gen::pair(rc::gen::inRange(0, 4), rc::gen::inRange(-20, 120)));
     Machines machines(KernelOptions{}, 1);
     std::vector<std::pair<std::uint64_t, MonotonicTime>> fired;
-    std::map<std::uint64_t, MonotonicTime> table;
+    TreeMap<std::uint64_t, MonotonicTime> table;
     std::vector<std::pair<std::uint64_t, MonotonicTime>> expected;
     machines.script(1).timer = [&](Env& env, TimerId timer) {
       fired.emplace_back(timer.value, env.now());

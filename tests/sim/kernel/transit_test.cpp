@@ -1,12 +1,12 @@
 #include "sim/kernel/network/transit.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "model/message.hpp"
@@ -34,8 +34,8 @@ struct Fate {
   bool corrupted = false;
   friend bool operator==(const Fate&, const Fate&) = default;
 };
-std::map<std::uint64_t, Fate> fates_on(Wire& wire, std::uint64_t messages = kMany) {
-  std::map<std::uint64_t, Fate> out;
+TreeMap<std::uint64_t, Fate> fates_on(Wire& wire, std::uint64_t messages = kMany) {
+  TreeMap<std::uint64_t, Fate> out;
   for (std::uint64_t n = 0; n < messages; ++n) {
     const MonotonicTime sent = wire.now;
     wire.arrived.clear();
@@ -50,13 +50,13 @@ std::map<std::uint64_t, Fate> fates_on(Wire& wire, std::uint64_t messages = kMan
   }
   return out;
 }
-std::map<std::uint64_t, Fate> fates(const NetworkOptions& options) {
+TreeMap<std::uint64_t, Fate> fates(const NetworkOptions& options) {
   Wire wire(options, 4);
   return fates_on(wire);
 }
 template <class Predicate>
-std::set<std::uint64_t> which(const std::map<std::uint64_t, Fate>& all, Predicate predicate) {
-  std::set<std::uint64_t> out;
+TreeSet<std::uint64_t> which(const TreeMap<std::uint64_t, Fate>& all, Predicate predicate) {
+  TreeSet<std::uint64_t> out;
   for (const auto& [n, fate] : all) {
     if (predicate(fate)) out.insert(n);
   }
@@ -72,7 +72,7 @@ const auto is_corrupt = [](const Fate& fate) { return fate.corrupted; };
 // The same messages at 10% and at 20% of one chance: as many as it says, the ones in the others.
 template <class Predicate>
 void check_rate(Share NetworkOptions::*chance, Predicate predicate) {
-  std::set<std::uint64_t> last;
+  TreeSet<std::uint64_t> last;
   for (const std::uint32_t ppm : {0U, 1'000U, 100'000U, 200'000U, 1'000'000U}) {
     NetworkOptions options = constant_network(1ms);
     options.*chance = Share{ppm};
@@ -108,8 +108,7 @@ TEST_CASE("the four chances are independent of one another") {
     // What is not lost fares as it did without loss and without copies.
     if (is_lost(fate)) continue;
     const auto& arrivals = fate.arrivals;
-    CHECK(std::find(arrivals.begin(), arrivals.end(), alone.at(n).arrivals.front()) !=
-          arrivals.end());
+    CHECK(algo::find(arrivals, alone.at(n).arrivals.front()) != arrivals.end());
   }
   CHECK(is_share_of_many(which(all, is_lost).size(), Share{500'000}));
   CHECK(is_share_of_many(which(all, is_double).size(), Share{250'000}));
@@ -148,7 +147,7 @@ TEST_CASE("corruption flips one bit, anywhere in the frame, and the receiver's c
   Wire wire(options);
   const Bytes frame = encode_frame(kPing, Bytes(50));
   REQUIRE(decode_frame(frame).has_value());
-  std::set<std::size_t> bits;
+  TreeSet<std::size_t> bits;
   for (std::uint64_t n = 0; n < 8'000; ++n) {
     wire.network.send(Transport::datagram,
                       {.from = kA, .to = kB, .tag = tag_of(n), .frame = frame});
@@ -248,7 +247,7 @@ TEST_CASE("two equal impairments strike independently, and each is nested in its
   CHECK(std::includes(more.begin(), more.end(), once.begin(), once.end()));
   CHECK(std::includes(twice.begin(), twice.end(), once.begin(), once.end()));
   // Without the first the second loses what it lost beside it.
-  std::set<std::uint64_t> both = once;
+  TreeSet<std::uint64_t> both = once;
   both.merge(lost_with({100'000}, 2));
   CHECK(both == twice);
 }
@@ -274,7 +273,7 @@ TEST_CASE("weather is a function of link and slot") {
     CHECK(rough(backward, kA, 100ms * slot + 50ms, 3) == slots[static_cast<std::size_t>(slot)]);
   }
   // 4 sigma: 183 of 3,000 rough ones, 198 of 4,200 (2 * 0.3 * 0.7) that differ between links.
-  CHECK(std::abs(std::count(slots.begin(), slots.end(), true) - 3'000) < 183);
+  CHECK(std::abs(algo::count(slots, true) - 3'000) < 183);
   CHECK(std::abs(static_cast<double>(differ) - 4'200) < 198);
 }
 

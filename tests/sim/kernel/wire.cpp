@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
+
 namespace rejoin::sim::testing {
 
 Tag tag_of(std::uint64_t identity, std::uint32_t attempt, Purpose purpose) {
@@ -23,8 +25,7 @@ void Wire::retime(const Retimer& retimer) {
   const auto id_of = [](const Due& item) {
     return message_id(item.parcel.stream, item.parcel.number);
   };
-  std::ranges::stable_sort(due, {},
-                           [&](const Due& item) { return std::pair(id_of(item), item.at); });
+  algo::stable_sort(due, {}, [&](const Due& item) { return std::pair(id_of(item), item.at); });
   std::vector<Scheduled> times;
   for (const Due& item : due) {
     if (id_of(item) != 0) times.push_back({.subject = id_of(item), .at = item.at});
@@ -120,7 +121,7 @@ void Wire::dispatch(Due& item) {
     return network.wake(item.link);
   }
   Parcel& parcel = item.parcel;
-  const bool up = std::find(down.begin(), down.end(), parcel.to) == down.end();
+  const bool up = algo::find(down, parcel.to) == down.end();
   const bool at_once = direct && up && network.arrives_direct(parcel.stream, parcel.number);
   if (!at_once && !network.arrive(parcel, up)) return;
   arrived.push_back({now, parcel.from, parcel.to, parcel.tag.identity, parcel.frame});

@@ -2,10 +2,9 @@
 // nothing else.
 #include <doctest/doctest.h>
 
-#include <map>
-#include <set>
-
+#include "model/algo.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/assembly/node.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -25,7 +24,7 @@ class FirstFrames final : public TraceSink {
     Address to;
     Bytes frame;
   };
-  std::map<MessageKind, Sent> frames;
+  TreeMap<MessageKind, Sent> frames;
 
   void on_event(const TraceEvent&) override {}
   void on_fact(MonotonicTime, std::uint64_t, const FactSource&, const Fact&) override {}
@@ -40,7 +39,7 @@ class FirstFrames final : public TraceSink {
 };
 
 // Schedules that between them use every message there is.
-std::map<MessageKind, FirstFrames::Sent> one_of_each_kind() {
+TreeMap<MessageKind, FirstFrames::Sent> one_of_each_kind() {
   FirstFrames sink;
   Schedule schedule = test::seed_schedule("rejoin-sync");
   schedule.client.cached_map = true;
@@ -190,7 +189,7 @@ TEST_CASE("every kind of message is seen on the wire, so that none escapes the f
   std::string missing;
   for (const MessageSpec& spec : message_specs()) {
     // These need a program. The search of scenarios/strategies/bloom corrupts them.
-    if (std::ranges::count(Mechanisms::find("handler")->messages, spec.kind) != 0) continue;
+    if (algo::count(Mechanisms::find("handler")->messages, spec.kind) != 0) continue;
     if (!frames.contains(spec.kind)) missing += std::string(spec.name) + " ";
   }
   CHECK(missing == "");

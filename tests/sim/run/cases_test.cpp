@@ -3,10 +3,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "sim/builtin/settings/promises.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -47,8 +48,7 @@ SyncOptions::Mechanism chosen(const MechanismSpec& spec) {
   SyncOptions::Mechanism out{.name = std::string(spec.name), .params = default_params(spec.params)};
   for (const ParamSpec& param : spec.params) {
     const auto& choices = param.choices;
-    if (param.name == "source" &&
-        std::find(choices.begin(), choices.end(), "quorum") != choices.end()) {
+    if (param.name == "source" && algo::find(choices, "quorum") != choices.end()) {
       out.params.set("source", std::string("quorum"));
     }
     if (param.name == "period" && out.params.get<Duration>("period") > Duration::zero()) {
@@ -59,8 +59,8 @@ SyncOptions::Mechanism chosen(const MechanismSpec& spec) {
 }
 
 struct Outcome {
-  std::set<std::string> broken;
-  std::set<std::string> promised;
+  TreeSet<std::string> broken;
+  TreeSet<std::string> promised;
   std::vector<std::string> unmet;
   bool repaired = false;
   bool is_undecided = false;
@@ -90,7 +90,7 @@ Outcome run_under(Schedule schedule, const MechanismSpec& spec) {
 // Then nothing comes of the case under who repairs nothing on a return or a change.
 bool waits_for_repair(const Schedule& schedule) {
   using What = trigger::When::What;
-  return std::any_of(schedule.timeline.begin(), schedule.timeline.end(), [](const Step& step) {
+  return algo::any_of(schedule.timeline, [](const Step& step) {
     const auto* const when = std::get_if<trigger::When>(&step.trigger);
     return when != nullptr &&
            (when->what == What::repair_started || when->what == What::repair_completed);
@@ -110,8 +110,8 @@ std::string line_of(const MechanismSpec& spec, const Outcome& outcome) {
 }
 
 // Of every file below scenarios/, without what it expects to judge nothing.
-std::set<std::string> checked_by_scenarios() {
-  std::set<std::string> out;
+TreeSet<std::string> checked_by_scenarios() {
+  TreeSet<std::string> out;
   for (const auto& entry : fs::recursive_directory_iterator(REJOIN_SOURCE_DIR "/scenarios")) {
     if (!test::is_scenario(entry.path())) continue;
     const auto scenario = load_scenario(entry.path().string(), linked_vocabulary());
@@ -121,7 +121,7 @@ std::set<std::string> checked_by_scenarios() {
     const auto& vacuous = schedule->expect.vacuous;
     if (!schedule->cluster.system.name.empty()) out.insert("programs-behave");
     for (const std::string& name : schedule->check) {
-      if (std::find(vacuous.begin(), vacuous.end(), name) == vacuous.end()) out.insert(name);
+      if (algo::find(vacuous, name) == vacuous.end()) out.insert(name);
     }
   }
   // This file loads only once its server is built. tests/e2e/servers/clusters.sh runs it.
@@ -138,7 +138,7 @@ std::set<std::string> checked_by_scenarios() {
 // A run that passes has judged all of its `check`, see scenario_files_test.
 TEST_CASE("each registered invariant is judged in a scenario that is shipped" *
           doctest::test_suite("extended")) {
-  const std::set<std::string> checked = checked_by_scenarios();
+  const TreeSet<std::string> checked = checked_by_scenarios();
   for (const InvariantSpec& spec : Invariants::all()) {
     CHECK_MESSAGE(checked.contains(std::string(spec.name)), spec.name);
   }

@@ -4,15 +4,15 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/validate/check.hpp"
@@ -82,10 +82,10 @@ class Log final : public TraceSink {
     if (found != by_meaning_.end()) sent[found->second].events.push_back({at, std::move(what)});
   }
 
-  std::map<std::tuple<Address, Address, std::string>,
-           std::pair<std::size_t, std::vector<std::size_t>>>
+  TreeMap<std::tuple<Address, Address, std::string>,
+          std::pair<std::size_t, std::vector<std::size_t>>>
       by_frame_;
-  std::map<Meaning, std::size_t> by_meaning_;
+  TreeMap<Meaning, std::size_t> by_meaning_;
 };
 
 // ---- What a fault touches, and who may have heard of it ------------------------------------
@@ -96,18 +96,18 @@ constexpr MonotonicTime kHorizon{28s};
 
 // Five hosts and their clients in two worlds that part at 6 s: the mainland (node-1 to node-3,
 // client-3 to client-5) and an island of two sites (node-4 and client-1, node-5 and client-2).
-const std::set<Address> kMainland = {Address(1),
-                                     Address(2),
-                                     Address(3),
-                                     client_address(ClientId(3)),
-                                     client_address(ClientId(4)),
-                                     client_address(ClientId(5))};
+const TreeSet<Address> kMainland = {Address(1),
+                                    Address(2),
+                                    Address(3),
+                                    client_address(ClientId(3)),
+                                    client_address(ClientId(4)),
+                                    client_address(ClientId(5))};
 const Address kNode4{4};
 const Address kClient1 = client_address(ClientId(1));
-const std::set<Address> kNear = {kNode4, kClient1};
-const std::set<Address> kFar = {Address(5), client_address(ClientId(2))};
-const std::set<Address> kIsland = {kNode4, kClient1, Address(5), client_address(ClientId(2))};
-const std::set<Address> kNobody = {};
+const TreeSet<Address> kNear = {kNode4, kClient1};
+const TreeSet<Address> kFar = {Address(5), client_address(ClientId(2))};
+const TreeSet<Address> kIsland = {kNode4, kClient1, Address(5), client_address(ClientId(2))};
+const TreeSet<Address> kNobody = {};
 
 bool is_new(Address host) {  // a second machine, or a new address
   return !kMainland.contains(host) && !kIsland.contains(host);
@@ -116,8 +116,8 @@ bool is_new(Address host) {  // a second machine, or a new address
 // The links between the hosts of `one` and those of `other` (everyone, if that is empty), both
 // ways.
 struct Links {
-  std::set<Address> one;
-  std::set<Address> other;
+  TreeSet<Address> one;
+  TreeSet<Address> other;
 
   [[nodiscard]] bool contains(Address from, Address to) const {
     const auto is_other = [this](Address host) { return other.empty() || other.contains(host); };
@@ -126,8 +126,8 @@ struct Links {
 };
 
 struct Touched {
-  std::set<Address> hosts;  // they may do anything else from the strike on
-  Links links;              // what is under way on them then, or later, may fare otherwise
+  TreeSet<Address> hosts;  // they may do anything else from the strike on
+  Links links;             // what is under way on them then, or later, may fare otherwise
 };
 
 // From when on each host may know of the fault.
@@ -171,13 +171,13 @@ class Future {
     return grown;
   }
 
-  std::map<Address, MonotonicTime> known_;
+  TreeMap<Address, MonotonicTime> known_;
 };
 
 struct Outside {
-  std::map<std::string, std::string> fates;  // by sender, receiver, meaning and time of sending
-  std::size_t before = 0;                    // how many were sent before the strike
-  std::size_t after = 0;                     // and later, if what became of them is known
+  TreeMap<std::string, std::string> fates;  // by sender, receiver, meaning and time of sending
+  std::size_t before = 0;                   // how many were sent before the strike
+  std::size_t after = 0;                    // and later, if what became of them is known
 };
 
 // What was sent by hosts that did not know; of each message, what happened to it before its
@@ -278,7 +278,7 @@ Schedule read(const std::string& text) {
 
 Schedule without(Schedule schedule, std::string_view label) {
   const std::size_t removed =
-      std::erase_if(schedule.timeline, [&](const Step& step) { return step.label == label; });
+      algo::erase_if(schedule.timeline, [&](const Step& step) { return step.label == label; });
   REQUIRE(removed == 1);
   return schedule;
 }
@@ -389,7 +389,7 @@ const std::vector<Case>& cases() {
 }
 
 void check_class(FaultClass of) {
-  std::map<std::pair<bool, bool>, std::unique_ptr<Log>> calm;  // by sea and by try timeout
+  TreeMap<std::pair<bool, bool>, std::unique_ptr<Log>> calm;  // by sea and by try timeout
   for (const Case& each : cases()) {
     const FaultSpec* const spec = Faults::find(each.fault);
     REQUIRE(spec != nullptr);
@@ -457,15 +457,15 @@ void check_removable(std::string_view harmless, std::string_view other) {
 std::string lost(DropReason reason) {
   return "lost: " + std::string(to_name(reason));
 }
-const std::set<std::string> kChances = {lost(DropReason::loss),
-                                        std::string(to_name(Mishap::duplicated)),
-                                        std::string(to_name(Mishap::corrupted))};
+const TreeSet<std::string> kChances = {lost(DropReason::loss),
+                                       std::string(to_name(Mishap::duplicated)),
+                                       std::string(to_name(Mishap::corrupted))};
 
 // What chance did to each datagram that was sent from `from` on, by meaning, as far as that says
 // which one it was.
-std::map<Log::Meaning, std::string> chances(const Log& log, MonotonicTime from) {
-  std::map<Log::Meaning, std::string> out;
-  std::set<Log::Meaning> again;
+TreeMap<Log::Meaning, std::string> chances(const Log& log, MonotonicTime from) {
+  TreeMap<Log::Meaning, std::string> out;
+  TreeSet<Log::Meaning> again;
   for (const Sent& message : log.sent) {
     const Log::Meaning meaning = Log::meaning(message.from, message.to, message.tag);
     std::string fate;
@@ -507,7 +507,7 @@ void check_keeps_chances(std::string_view removed, std::string_view kept) {
 }  // namespace
 
 TEST_CASE("every fault is removed by a test") {
-  std::set<std::string_view> removed;
+  TreeSet<std::string_view> removed;
   for (const Case& each : cases()) removed.insert(each.fault);
   for (const FaultSpec& fault : Faults::all()) {
     // A change of the members reaches every node at once, so nothing is outside its future.

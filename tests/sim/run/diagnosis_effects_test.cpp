@@ -1,20 +1,19 @@
 // Every declared effect reaches the verdict.
 #include <doctest/doctest.h>
 
-#include <map>
-
 #include "model/diagnosis_kinds.hpp"
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim::diagnosis_effects_test {
 namespace {
 
-const std::map<Effect, Verdict> kVerdicts = {{Effect::none, Verdict::pass},
-                                             {Effect::vacuous, Verdict::vacuous},
-                                             {Effect::unknown, Verdict::unknown},
-                                             {Effect::failure, Verdict::fail},
-                                             {Effect::input_error, Verdict::fail}};
+const TreeMap<Effect, Verdict> kVerdicts = {{Effect::none, Verdict::pass},
+                                            {Effect::vacuous, Verdict::vacuous},
+                                            {Effect::unknown, Verdict::unknown},
+                                            {Effect::failure, Verdict::fail},
+                                            {Effect::input_error, Verdict::fail}};
 
 RunRecord decided(const DiagnosisKind* raised, const std::vector<std::string>& accepted) {
   Schedule schedule;

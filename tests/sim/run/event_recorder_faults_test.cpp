@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -35,8 +36,8 @@ Watched watch(const std::string& name, const std::vector<Override>& more = {}) {
 }
 
 std::int64_t fated(const RunEvents& events, std::string_view fate) {
-  return std::count_if(events.messages.begin(), events.messages.end(),
-                       [&](const auto& message) { return events.fates[message.fate] == fate; });
+  return algo::count_if(events.messages,
+                        [&](const auto& message) { return events.fates[message.fate] == fate; });
 }
 
 std::int64_t metric(const RunRecord& record, const std::string& name) {
@@ -44,7 +45,7 @@ std::int64_t metric(const RunRecord& record, const std::string& name) {
 }
 
 std::uint32_t host(const RunEvents& events, std::string_view name) {
-  const auto found = std::find(events.hosts.begin(), events.hosts.end(), name);
+  const auto found = algo::find(events.hosts, name);
   REQUIRE(found != events.hosts.end());
   return static_cast<std::uint32_t>(found - events.hosts.begin());
 }
@@ -88,12 +89,10 @@ TEST_CASE("a node that has moved keeps its lane") {
   const auto [record, events] = watch("faults/move");
   CHECK(events.hosts.size() == events.nodes + events.clients);
   const std::uint32_t moved = host(events, "node-2");
-  const auto reads = std::count_if(events.messages.begin(), events.messages.end(),
-                                   [&, &all = events](const auto& message) {
-                                     return message.to == moved && message.arrived &&
-                                            message.sent >= record.transitions.back().at &&
-                                            all.kinds[message.kind] == "ClientRequest";
-                                   });
+  const auto reads = algo::count_if(events.messages, [&, &all = events](const auto& message) {
+    return message.to == moved && message.arrived && message.sent >= record.transitions.back().at &&
+           all.kinds[message.kind] == "ClientRequest";
+  });
   CHECK(reads >= 20);
 }
 
@@ -110,8 +109,7 @@ TEST_CASE("a twin has a lane of its own, and its node's lane says nothing of it"
   }
   CHECK(of_twin > 0);
   CHECK(halted == 1);  // the first of the two, whose life is over
-  CHECK(std::any_of(events.messages.begin(), events.messages.end(),
-                    [&](const auto& message) { return message.from == twin; }));
+  CHECK(algo::any_of(events.messages, [&](const auto& message) { return message.from == twin; }));
 }
 
 TEST_CASE("what a crash took is told to be gone, though its disk had said that it was durable") {

@@ -1,6 +1,8 @@
 // What pictures of a run are drawn from: all of it, and nothing of the run changes by being
 // watched.
 #include "sim/run/observers/event_recorder.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
@@ -75,8 +77,8 @@ TEST_CASE("a stale read names the write that it missed, which is told never to h
   const auto& [record, events] = seed_run();
   REQUIRE(events.stale_reads.size() == 1);
   const RequestId missed = events.stale_reads.begin()->second.missed;
-  const auto write = std::find_if(record.history.begin(), record.history.end(),
-                                  [&](const Operation& each) { return each.id == missed; });
+  const auto write =
+      algo::find_if(record.history, [&](const Operation& each) { return each.id == missed; });
   REQUIRE(write != record.history.end());
   CHECK(write->key == "key-125");
   CHECK(write->kind == OperationKind::write);
@@ -84,14 +86,13 @@ TEST_CASE("a stale read names the write that it missed, which is told never to h
   for (const RunEvents::Ghost& ghost : events.ghosts) {
     CHECK(events.hosts[ghost.to] == "node-3");
     const std::string& key = events.keys[ghost.key];
-    const bool sent = std::any_of(events.messages.begin(), events.messages.end(),
-                                  [&](const RunEvents::Message& message) {
-                                    return message.to == ghost.to && message.from < events.nodes &&
-                                           key_of(events, message) == key;
-                                  });
+    const bool sent = algo::any_of(events.messages, [&](const RunEvents::Message& message) {
+      return message.to == ghost.to && message.from < events.nodes &&
+             key_of(events, message) == key;
+    });
     CHECK_FALSE(sent);
   }
-  CHECK(std::any_of(events.ghosts.begin(), events.ghosts.end(), [&](const RunEvents::Ghost& ghost) {
+  CHECK(algo::any_of(events.ghosts, [&](const RunEvents::Ghost& ghost) {
     return events.keys[ghost.key] == "key-125";
   }));
 }
@@ -118,7 +119,7 @@ TEST_CASE("the spans of a node follow each other and end as the table does") {
       CAPTURE(step.label);
       CAPTURE(to_name(node.node));
       const auto& spans = events.spans[node.node.value - 1];
-      const auto at = std::find_if(spans.begin(), spans.end(), [&](const auto& span) {
+      const auto at = algo::find_if(spans, [&](const auto& span) {
         return span.from <= step.completed && step.completed < span.to;
       });
       REQUIRE(at != spans.end());
@@ -156,9 +157,8 @@ TEST_CASE("above a limit what is sent again and again goes first, far from what 
   for (const Transition& step : seed_run().record.transitions) marks.push_back(step.at);
   std::sort(marks.begin(), marks.end());
   const auto data = [](const RunEvents& of) {
-    return std::count_if(of.messages.begin(), of.messages.end(), [](const auto& message) {
-      return message.purpose == Purpose::foreground;
-    });
+    return algo::count_if(
+        of.messages, [](const auto& message) { return message.purpose == Purpose::foreground; });
   };
   const auto before = data(events);
   thin(events, {.messages = all / 2, .facts = 100}, marks);
@@ -203,8 +203,8 @@ TEST_CASE("spans that are joined show the worst of them, and never hide another 
   CHECK(spans.back().what.missing_keys == last.what.missing_keys);
   for (std::size_t i = 1; i < spans.size(); ++i) CHECK(spans[i].from == spans[i - 1].to);
   const auto over = [&spans, &at](int i) {
-    return *std::find_if(spans.begin(), spans.end(),
-                         [&](const auto& span) { return span.from <= at(i) && at(i) < span.to; });
+    return *algo::find_if(spans,
+                          [&](const auto& span) { return span.from <= at(i) && at(i) < span.to; });
   };
   CHECK(over(537).what.missing_keys == 9);
   CHECK(over(100).what.missing_keys == 1);
@@ -239,7 +239,7 @@ TEST_CASE("a node that changes again and again has as many spans as can be drawn
 }
 
 TEST_CASE("faults are counted by the phase of the cluster in which they struck") {
-  std::map<std::string, std::map<std::string, std::uint64_t>> phases;
+  TreeMap<std::string, TreeMap<std::string, std::uint64_t>> phases;
   RunOptions options;
   options.phases = &phases;
   const Schedule schedule = test::seed_schedule();

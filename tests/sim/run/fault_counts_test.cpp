@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
@@ -24,8 +25,8 @@ action::Inject fault(const std::string& name, Selectors target, const Texts& tex
   const FaultSpec& spec = *Faults::find(name);
   action::Inject out{.fault = name, .params = default_params(spec.params), .lasts = lasts};
   for (const auto& [param, text] : texts) {
-    const auto declared = std::find_if(spec.params.begin(), spec.params.end(),
-                                       [&](const ParamSpec& each) { return each.name == param; });
+    const auto declared =
+        algo::find_if(spec.params, [&](const ParamSpec& each) { return each.name == param; });
     REQUIRE(declared != spec.params.end());
     out.params.set(param, *parse_param(*declared, {text}));
   }
@@ -50,8 +51,8 @@ Schedule around(std::vector<Step> steps) {
 }
 
 const FaultRecord& of_step(const RunRecord& record, std::string_view label) {
-  const auto found = std::find_if(record.faults.begin(), record.faults.end(),
-                                  [&](const FaultRecord& each) { return each.label == label; });
+  const auto found =
+      algo::find_if(record.faults, [&](const FaultRecord& each) { return each.label == label; });
   REQUIRE(found != record.faults.end());
   return *found;
 }

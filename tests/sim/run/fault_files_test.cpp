@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -39,8 +39,8 @@ Schedule load(const std::string& file) {
 
 std::string fault_of(const std::string& file) {
   // These show what else a fault can do.
-  static const std::map<std::string, std::string> others = {{"restart-wiped", "restart"},
-                                                            {"site-isolated", "site-down"}};
+  static const TreeMap<std::string, std::string> others = {{"restart-wiped", "restart"},
+                                                           {"site-isolated", "site-down"}};
   const std::string stem = fs::path(file).stem().string();
   const auto other = others.find(stem);
   return other == others.end() ? stem : other->second;
@@ -88,13 +88,13 @@ void check_red(Schedule schedule, std::string_view how, std::size_t step) {
 }  // namespace
 
 TEST_CASE("every fault has a file that shows it") {
-  std::set<std::string> shown;
+  TreeSet<std::string> shown;
   for (const std::string& file : fault_files()) {
     const Schedule schedule = load(file);
     const std::vector<std::size_t> steps = injections(schedule);
     const std::string fault = fault_of(file);
     INFO(file);
-    CHECK(std::any_of(steps.begin(), steps.end(), [&](std::size_t step) {
+    CHECK(algo::any_of(steps, [&](std::size_t step) {
       return std::get<action::Inject>(schedule.timeline[step].action).fault == fault;
     }));
     shown.insert(fs::path(file).stem().string());

@@ -1,8 +1,7 @@
 // Faults as steps: how long they last, what ends them, who waits for that.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
@@ -36,8 +35,8 @@ RunRecord play(std::vector<Step> timeline, Limits limits = {}) {
 }
 
 const Transition& row(const RunRecord& record, const std::string& label) {
-  const auto found = std::find_if(record.transitions.begin(), record.transitions.end(),
-                                  [&](const Transition& each) { return each.label == label; });
+  const auto found = algo::find_if(record.transitions,
+                                   [&](const Transition& each) { return each.label == label; });
   REQUIRE(found != record.transitions.end());
   return *found;
 }

@@ -1,4 +1,5 @@
 #include "sim/system/measures/figures.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
@@ -31,7 +32,7 @@ class History {
     return figures().at(name);
   }
   std::vector<Operation> list;
-  std::map<RequestId, MonotonicTime> given_up;
+  TreeMap<RequestId, MonotonicTime> given_up;
 };
 
 constexpr std::int64_t ns(Duration duration) {

@@ -1,8 +1,7 @@
 // The history that a run leaves: what is judged, in order of time.
 #include <doctest/doctest.h>
 
-#include <map>
-
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -19,7 +18,7 @@ TEST_CASE("a history never goes back in time, also when clients read before they
   REQUIRE(schedule->client.read_first);
   const RunRecord record = run(*schedule, {.expectations = false});
   MonotonicTime last{};
-  std::map<ClientId, MonotonicTime> returned;
+  TreeMap<ClientId, MonotonicTime> returned;
   for (const Operation& operation : record.history) {
     CHECK(operation.invoked >= last);
     last = operation.invoked;

@@ -1,8 +1,7 @@
 // The last phase: what is taken back, who is started, and what is missed when that is not enough.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
@@ -36,9 +35,8 @@ Selectors all_nodes() {
 }
 
 const Transition* row(const RunRecord& record) {
-  const auto at =
-      std::find_if(record.transitions.begin(), record.transitions.end(),
-                   [](const Transition& each) { return each.label == "recovery phase"; });
+  const auto at = algo::find_if(
+      record.transitions, [](const Transition& each) { return each.label == "recovery phase"; });
   return at == record.transitions.end() ? nullptr : &*at;
 }
 

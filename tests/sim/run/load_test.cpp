@@ -1,11 +1,11 @@
 // The load has to succeed, and the nodes have to be a cluster.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <map>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -45,7 +45,7 @@ class PickyStore final : public Replica {
  private:
   Machine& machine_;
   const std::string refuses_;
-  std::map<Key, Value> data_;
+  TreeMap<Key, Value> data_;
 };
 
 [[maybe_unused]] const bool registered = Systems::add(
@@ -72,7 +72,7 @@ const std::string kMixed =
     "                         mix: { read: 30%, write: 50%, delete: 20% } } }]\n";
 
 bool has_code(const RunRecord& record, const std::string& code) {
-  return std::ranges::count(record.diagnoses, code, &Diagnosis::code) != 0;
+  return algo::count(record.diagnoses, code, &Diagnosis::code) != 0;
 }
 
 }  // namespace

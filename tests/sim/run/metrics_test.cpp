@@ -1,16 +1,16 @@
 // Every metric of a run agrees with an independent computation from the trace, and scenarios that
 // mean the same measure the same.
 #include "model/records/metrics.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
 #include <filesystem>
-#include <map>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -45,7 +45,7 @@ class Forgetful final : public Replica {
       writes_.push_back(request);
       return machine_.answer(request, {.result = ResultKind::ok});
     }
-    const auto found = std::ranges::find(writes_, request.key, &SystemRequest::key);
+    const auto found = algo::find(writes_, request.key, &SystemRequest::key);
     if (found == writes_.end()) return machine_.answer(request, {.result = ResultKind::not_found});
     machine_.answer(request, {.result = ResultKind::value, .value = found->value});
   }
@@ -156,7 +156,7 @@ TEST_CASE("metrics: the trace gives a value for each metric, and for nothing els
 
 TEST_CASE("metrics: they agree with the trace in the shipped scenarios, and none is always zero" *
           doctest::test_suite("extended")) {
-  std::set<std::string> exercised;
+  TreeSet<std::string> exercised;
   for (const std::string folder : {"cases", "clusterkit", "faults", "regressions"}) {
     for (const auto& entry :
          std::filesystem::directory_iterator(REJOIN_SOURCE_DIR "/scenarios/" + folder)) {
@@ -260,7 +260,7 @@ TEST_CASE("metrics: a fault that the scenario never ends does not hide the time 
 
 TEST_CASE("metrics: a cut of the network measures the same with for, heal or end" *
           doctest::test_suite("extended")) {
-  const std::map<std::string, std::string> cuts = {
+  const TreeMap<std::string, std::string> cuts = {
       {"bridge", "{ over: node-1 }"},
       {"clog", "{ from: node-3 }"},
       {"cut", "{ from: node-1, to: node-3 }"},

@@ -2,13 +2,13 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/json.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/run/run.hpp"
@@ -82,7 +82,7 @@ class Careless final : public Replica {
  private:
   Machine& machine_;
   const Params params_;
-  std::map<history::Datum, history::Datum> registers_;
+  TreeMap<history::Datum, history::Datum> registers_;
 };
 
 [[maybe_unused]] const bool registered_careless = Systems::add(

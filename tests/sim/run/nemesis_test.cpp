@@ -1,9 +1,9 @@
 // Hostile worlds over T0 to T5: what is promised holds under every seed, and every fault was there.
 #include <doctest/doctest.h>
 
-#include <map>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -45,7 +45,7 @@ void check_class(const std::string& name) {
 TEST_CASE("T0-T5 with rejoin-sync under 200 seeds of bounded nemesis: nothing promised is broken" *
           doctest::test_suite("extended")) {
   const Scenario scenario = load("t0-t5-bounded");
-  std::map<std::string, std::uint64_t> injected;
+  TreeMap<std::string, std::uint64_t> injected;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     const RunRecord record = run(drawn(scenario, seed));
     check_passes(record);

@@ -1,12 +1,12 @@
 // Registered systems: what a run makes of what they do and show, and what is refused before it.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <map>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/run_events.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -68,8 +68,8 @@ class TestStore final : public Replica {
  private:
   Machine& machine_;
   const std::string does_;
-  std::map<Key, Value> data_;
-  std::map<std::uint64_t, SystemRequest> syncing_;
+  TreeMap<Key, Value> data_;
+  TreeMap<std::uint64_t, SystemRequest> syncing_;
   std::uint64_t syncs_ = 0;
 };
 
@@ -162,8 +162,7 @@ TEST_CASE("two who lead at once are both shown") {
   RunEvents events;
   const RunRecord record = run(schedule, {.events = &events});
   for (const auto& spans : events.spans) {
-    CHECK(
-        std::any_of(spans.begin(), spans.end(), [](const auto& span) { return span.what.leader; }));
+    CHECK(algo::any_of(spans, [](const auto& span) { return span.what.leader; }));
   }
   const std::vector<NodeSnapshot>& nodes = record.transitions.front().nodes;
   CHECK(nodes[0].leader);

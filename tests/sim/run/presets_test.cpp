@@ -1,9 +1,9 @@
 // What the compositions of known systems come to in a run.
+#include "model/tree_map.hpp"
 #include "protocols/sync/preset.hpp"
 
 #include <doctest/doctest.h>
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -27,8 +27,8 @@ Schedule under(const std::string& file, const std::string& preset,
   return *schedule;
 }
 
-std::set<std::string> broken(const RunRecord& record) {
-  std::set<std::string> out;
+TreeSet<std::string> broken(const RunRecord& record) {
+  TreeSet<std::string> out;
   for (const Violation& each : record.violations) out.insert(each.invariant);
   return out;
 }
@@ -122,7 +122,7 @@ TEST_CASE("riak: the trees bring what hints cannot, one partition every 15 s") {
   schedule.limits.settle_quiet = 2min;  // longer than a pass
   const RunRecord record = run(schedule);
   // It serves at once, and at the read no tick has come to its partition.
-  CHECK(broken(record) == std::set<std::string>{"no-stale-read", "no-stale-read-after-repair"});
+  CHECK(broken(record) == TreeSet<std::string>{"no-stale-read", "no-stale-read-after-repair"});
   CHECK(*record.metrics.at("stale_keys") + *record.metrics.at("missing_keys") == 0);
   // Within four ticks, each of the four partitions was compared.
   CHECK(*record.metrics.at("stale_ns") > 1'000'000'000);

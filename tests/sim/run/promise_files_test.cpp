@@ -2,15 +2,14 @@
 // and one for each of its conditions that shows it broken without that one.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <functional>
-#include <map>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "protocols/sync/promises.hpp"
 #include "sim/builtin/settings/promises.hpp"
 #include "sim/run/run.hpp"
@@ -46,15 +45,14 @@ Schedule schedule_of(const std::string& file) {
 }
 
 bool promises_it(const MechanismSpec& spec, std::string_view promise) {
-  return std::find(spec.promises.begin(), spec.promises.end(), promise) != spec.promises.end();
+  return algo::find(spec.promises, promise) != spec.promises.end();
 }
 
 // Whose promise the file is about: the first that has it. Others of its `sync` are beside it.
 SyncOptions::Mechanism& subject(Schedule& schedule, std::string_view promise) {
   auto& chosen = schedule.node.sync.mechanisms;
-  const auto at = std::find_if(chosen.begin(), chosen.end(), [&](const auto& each) {
-    return promises_it(*Mechanisms::find(each.name), promise);
-  });
+  const auto at = algo::find_if(
+      chosen, [&](const auto& each) { return promises_it(*Mechanisms::find(each.name), promise); });
   REQUIRE(at != chosen.end());
   return *at;
 }
@@ -67,8 +65,8 @@ void put_in_place(Schedule& schedule, const MechanismSpec& spec, std::string_vie
   // A file that is written for a mechanism without passes must not be repaired by one.
   if (params.has("period")) params.set("period", Duration::zero());
   for (const auto& [name, value] : it.params.all()) {
-    const bool shared = std::any_of(spec.params.begin(), spec.params.end(),
-                                    [&](const ParamSpec& param) { return param.name == name; });
+    const bool shared =
+        algo::any_of(spec.params, [&](const ParamSpec& param) { return param.name == name; });
     if (shared) params.set(name, value);
   }
   it = {.name = std::string(spec.name), .params = std::move(params)};
@@ -79,7 +77,7 @@ void put_in_place(Schedule& schedule, const MechanismSpec& spec, std::string_vie
 void take_away(Schedule& schedule, std::string_view promise) {
   const std::string name = subject(schedule, promise).name;
   auto& chosen = schedule.node.sync.mechanisms;
-  std::erase_if(chosen, [&](const auto& each) { return each.name == name; });
+  algo::erase_if(chosen, [&](const auto& each) { return each.name == name; });
   if (!chosen.empty()) return;
   const MechanismSpec& other =
       *Mechanisms::find(promise == "merge-never-regresses" ? "hook-copy" : "none");
@@ -96,7 +94,7 @@ Restore with(std::string_view name, ParamValue value) {
 }
 
 void drop_clock_faults(Schedule& schedule) {
-  std::erase_if(schedule.timeline, [](const Step& step) {
+  algo::erase_if(schedule.timeline, [](const Step& step) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     return inject != nullptr && inject->fault.starts_with("clock-");
   });
@@ -108,8 +106,8 @@ void read_by_coordinators(Schedule& schedule) {
   }
 }
 
-const std::map<std::string_view, Restore>& restores() {
-  static const std::map<std::string_view, Restore> all = {
+const TreeMap<std::string_view, Restore>& restores() {
+  static const TreeMap<std::string_view, Restore> all = {
       {"versions", [](Schedule& s, auto&) { s.node.store.versions = VersionScheme::timestamp; }},
       {"agreeing-clocks", [](Schedule& s, auto&) { drop_clock_faults(s); }},
       {"strict-quorums", [](Schedule& s, auto&) { s.node.coordinator.sloppy = false; }},
@@ -135,15 +133,15 @@ const std::map<std::string_view, Restore>& restores() {
       {"passes", with("period", Duration(std::chrono::seconds(1)))},
       {"no-blind-copy",
        [](Schedule& s, auto&) {
-         std::erase_if(s.node.sync.mechanisms,
-                       [](const auto& each) { return each.name == "hook-copy"; });
+         algo::erase_if(s.node.sync.mechanisms,
+                        [](const auto& each) { return each.name == "hook-copy"; });
        }},
   };
   return all;
 }
 
-std::set<std::string> broken_in(const RunRecord& record) {
-  std::set<std::string> out;
+TreeSet<std::string> broken_in(const RunRecord& record) {
+  TreeSet<std::string> out;
   for (const Violation& violation : record.violations) out.insert(violation.invariant);
   return out;
 }
@@ -162,9 +160,8 @@ std::string times(std::uint64_t n) {
 }
 
 std::string times_broken(const RunRecord& record, std::string_view promise) {
-  return times(static_cast<std::uint64_t>(
-      std::count_if(record.violations.begin(), record.violations.end(),
-                    [&](const Violation& each) { return each.invariant == promise; })));
+  return times(static_cast<std::uint64_t>(algo::count_if(
+      record.violations, [&](const Violation& each) { return each.invariant == promise; })));
 }
 
 std::string cell(const std::string& text, std::size_t width) {
@@ -212,11 +209,10 @@ std::string check_broken(const MechanismSpec& spec, std::string_view promise,
   CHECK(unmet(schedule, spec.name, promise) == given_up);
   const RunRecord record = run(schedule);
   CHECK_MESSAGE(record.verdict == Verdict::pass, record.reason.says);
-  CHECK(broken_in(record) == std::set<std::string>{std::string(promise)});
-  const bool told =
-      std::ranges::any_of(sentences_of(record.warnings()), [&](const std::string& warning) {
-        return warning.find(spec.name) == 0 && warning.find(condition.says) != std::string::npos;
-      });
+  CHECK(broken_in(record) == TreeSet<std::string>{std::string(promise)});
+  const bool told = algo::any_of(sentences_of(record.warnings()), [&](const std::string& warning) {
+    return warning.find(spec.name) == 0 && warning.find(condition.says) != std::string::npos;
+  });
   CHECK(told == (condition.met != nullptr));
   const std::string line = "    " + cell("without " + std::string(condition.name), 28) + "broken " +
                            times_broken(record, promise);
@@ -310,7 +306,7 @@ TEST_CASE("versions that are no clocks need none that agree, unless a rule compa
 }
 
 TEST_CASE("every file of scenarios/promises shows something of a promise") {
-  std::set<std::string> known = {"base.yaml"};
+  TreeSet<std::string> known = {"base.yaml"};
   for (const MechanismSpec& spec : Mechanisms::all()) {
     if (spec.is_outside) continue;
     for (const std::string_view promise : spec.promises) {

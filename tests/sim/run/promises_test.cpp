@@ -1,8 +1,7 @@
 // What a mechanism promises is judged, whether the schedule asks for it or not.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/builtin/settings/promises.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/verdict/verdict.hpp"
@@ -22,7 +21,7 @@ Schedule promising(Consistency write) {
 
 bool promised(const Schedule& schedule) {
   const std::vector<std::string> names = invariants_to_check(schedule);
-  return std::find(names.begin(), names.end(), kPromised) != names.end();
+  return algo::find(names, kPromised) != names.end();
 }
 
 void set(Schedule& schedule, const std::string& param, const std::string& value) {
@@ -69,7 +68,7 @@ TEST_CASE("one step that reads at a weaker level, or directly, ends a promise ab
   schedule.node.sync.mechanisms.push_back({"read-repair", default_params(spec.params)});
   const auto promises_monotonic_reads = [&schedule] {
     const std::vector<std::string> names = invariants_to_check(schedule);
-    return std::find(names.begin(), names.end(), "monotonic-reads") != names.end();
+    return algo::find(names, "monotonic-reads") != names.end();
   };
   auto& read = std::get<action::Operate>(schedule.timeline.back().action);
   REQUIRE(read.direct);

@@ -1,9 +1,8 @@
 // The main job: T0 to T5, replayed and judged.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <set>
-
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/answers.hpp"
 #include "tests/support/golden.hpp"
@@ -14,8 +13,8 @@ namespace {
 
 using test::seed_schedule;
 
-std::set<std::string> broken(const RunRecord& record) {
-  std::set<std::string> out;
+TreeSet<std::string> broken(const RunRecord& record) {
+  TreeSet<std::string> out;
   for (const Violation& violation : record.violations) out.insert(violation.invariant);
   return out;
 }
@@ -45,7 +44,7 @@ TEST_CASE("without sync node-3 returns with 100 keys and answers NOT FOUND for k
   CHECK(record.reads[0].stale);
   CHECK(record.reads[0].expected_value == "client-1/125");
   CHECK(broken(record) ==
-        std::set<std::string>{"no-stale-read", "no-stale-read-after-repair", "replicas-converge"});
+        TreeSet<std::string>{"no-stale-read", "no-stale-read-after-repair", "replicas-converge"});
   CHECK(record.metrics.at("missing_reads") == 1);
   CHECK(record.metrics.at("converged_after_ns") == std::nullopt);
   test::check_golden("tests/sim/run/golden/t0-t5-none-answers.txt", test::answers(record.history));
@@ -78,7 +77,7 @@ TEST_CASE("the same seed gives the same digest, another seed another") {
 TEST_CASE("a step whose fact never comes is reported, not waited for until the end of time") {
   Schedule schedule = seed_schedule();
   // Nobody crashes, so nobody is removed.
-  std::erase_if(schedule.timeline, [](const Step& s) { return s.label == "T1"; });
+  algo::erase_if(schedule.timeline, [](const Step& s) { return s.label == "T1"; });
   const RunRecord record = run(schedule);
   CHECK(record.verdict == Verdict::fail);
   REQUIRE_FALSE(record.unmet().empty());

@@ -3,11 +3,11 @@
 // faults.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/validate/check.hpp"
@@ -68,7 +68,7 @@ std::vector<Subject> subjects() {
       Subject subject{.name = inject.fault, .action = inject, .ends = fault.ends};
       subject.acts_on_process =
           fault.kind == FaultClass::member ||
-          std::ranges::count(fault.claims, std::string_view("process"), &Claim::thing) != 0;
+          algo::count(fault.claims, std::string_view("process"), &Claim::thing) != 0;
       subject.halts_on_its_disk = fault.traits.reconfigures;
       subject.damages_files = fault.destroys && fault.kind == FaultClass::disk;
       // Whether a failure hits an operation must not be left to chance.
@@ -129,9 +129,9 @@ std::vector<std::vector<Step>> openings(const Subject& first) {
 // out.
 std::string effect_of_second(const Schedule& schedule) {
   const RunRecord record = run(schedule, {.expectations = false});
-  const auto operation = std::ranges::find(record.history, "second", &Operation::label);
+  const auto operation = algo::find(record.history, "second", &Operation::label);
   if (operation != record.history.end()) return operation->returned ? "answered" : "unanswered";
-  const auto fault = std::ranges::find(record.faults, "second", &FaultRecord::label);
+  const auto fault = algo::find(record.faults, "second", &FaultRecord::label);
   if (fault == record.faults.end()) return "never fired";
   if (fault->touched == 0) return "no target";
   const FaultSpec& spec = *Faults::find(fault->fault);

@@ -4,10 +4,10 @@
 
 #include <array>
 #include <cstdio>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
@@ -103,7 +103,7 @@ std::string seconds_text(std::int64_t ns) {
 }
 
 std::string line_of(const Variant& variant, VersionScheme scheme, const RunRecord& record) {
-  std::set<std::string> broken;
+  TreeSet<std::string> broken;
   for (const Violation& violation : record.violations) broken.insert(violation.invariant);
   std::string verdict;
   for (const std::string& name : broken) verdict += (verdict.empty() ? "" : ", ") + name;

@@ -1,8 +1,7 @@
 // Durability: a crash just before and just after every sync of T0 to T5, one run each.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
@@ -17,8 +16,8 @@ Schedule crash_at(NodeId node, What what, std::uint64_t count, std::uint32_t cop
   schedule.node.partitioning.replication = copies;
   if (copies == 1) {
     // Nobody is removed, so that the only copy stays where it is.
-    std::erase_if(schedule.timeline,
-                  [](const Step& step) { return step.label != "T0" && step.label != "T3"; });
+    algo::erase_if(schedule.timeline,
+                   [](const Step& step) { return step.label != "T0" && step.label != "T3"; });
   }
   schedule.check = {"acknowledged-writes-survive", "raft-election-safety",
                     "raft-leader-completeness", "raft-log-matching", "raft-state-machine-safety"};
@@ -39,8 +38,8 @@ std::uint64_t sweep(NodeId node, What what, std::uint32_t copies = 3) {
   for (std::uint64_t count = 1; count < most; ++count) {
     const RunRecord record = run(crash_at(node, what, count, copies));
     INFO(to_name(node) << ", sync " << count << ": " << record.reason.says);
-    const bool reached = std::any_of(record.transitions.begin(), record.transitions.end(),
-                                     [](const Transition& t) { return t.label == "crash"; });
+    const bool reached =
+        algo::any_of(record.transitions, [](const Transition& t) { return t.label == "crash"; });
     if (!reached) return count - 1;
     REQUIRE(record.verdict != Verdict::unbounded);
     REQUIRE(record.judged.at("acknowledged-writes-survive") >= 100);

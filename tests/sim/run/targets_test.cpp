@@ -1,5 +1,6 @@
 // Who selectors mean.
 #include "sim/system/targets.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
@@ -121,7 +122,7 @@ TEST_CASE("majority and minority of one step are complements, of two steps other
   CHECK(majority.size() == 4);
   CHECK(minority.size() == 3);
   for (const std::uint32_t node : minority) {
-    CHECK(std::find(majority.begin(), majority.end(), node) == majority.end());
+    CHECK(algo::find(majority, node) == majority.end());
   }
   bool differs = false;
   for (int t = 0; t < 10; ++t) {
@@ -139,7 +140,7 @@ TEST_CASE("draws are spread, keyed by seed and label, and nested by their number
     const Numbers two = cluster.who("random(2)");
     REQUIRE(one.size() == 1);
     REQUIRE(two.size() == 2);
-    CHECK(std::find(two.begin(), two.end(), one[0]) != two.end());
+    CHECK(algo::find(two, one[0]) != two.end());
     const Numbers follower = cluster.who("follower");
     REQUIRE(follower.size() == 1);
     CHECK(follower[0] != 3);

@@ -6,17 +6,17 @@
 #include <algorithm>
 #include <bitset>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/facts.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::test {
 
@@ -31,7 +31,7 @@ struct TracedKey {
   Set acknowledged;
 
   [[nodiscard]] std::optional<std::size_t> find(RequestId id) const {
-    const auto found = std::ranges::find(writes, id, &Operation::id);
+    const auto found = algo::find(writes, id, &Operation::id);
     if (found == writes.end()) return std::nullopt;
     return static_cast<std::size_t>(found - writes.begin());
   }
@@ -41,12 +41,11 @@ struct TracedKey {
     return first && second && older[*second][*first];
   }
   [[nodiscard]] bool all_older(const std::vector<RequestId>& ids, const Operation& write) const {
-    return std::ranges::all_of(ids, [&](RequestId id) { return is_older(id, write.id); });
+    return algo::all_of(ids, [&](RequestId id) { return is_older(id, write.id); });
   }
   [[nodiscard]] bool any_not_older(const std::vector<RequestId>& ids,
                                    const Operation& write) const {
-    return std::ranges::any_of(ids,
-                               [&](RequestId id) { return find(id) && !is_older(id, write.id); });
+    return algo::any_of(ids, [&](RequestId id) { return find(id) && !is_older(id, write.id); });
   }
   // The last acknowledged first.
   [[nodiscard]] std::vector<const Operation*> list(const Set& set) const {
@@ -54,7 +53,7 @@ struct TracedKey {
     for (std::size_t i = 0; i < writes.size(); ++i) {
       if (set[i]) out.push_back(&writes[i]);
     }
-    std::ranges::stable_sort(out, std::greater(), &Operation::returned);
+    algo::stable_sort(out, std::greater(), &Operation::returned);
     return out;
   }
   [[nodiscard]] std::vector<const Operation*> newest(const Set& among) const {
@@ -68,7 +67,7 @@ struct TracedKey {
   // delete may have come last.
   [[nodiscard]] const Operation* missed(const std::vector<RequestId>& shown,
                                         const Set& among) const {
-    const bool is_absent = std::ranges::all_of(shown, [this](RequestId id) {
+    const bool is_absent = algo::all_of(shown, [this](RequestId id) {
       return find(id) && writes[*find(id)].kind == OperationKind::remove;
     });
     for (const Operation* write : newest(among)) {
@@ -77,8 +76,7 @@ struct TracedKey {
       };
       if (!all_older(shown, *write)) continue;
       if (!is_absent) return write;
-      if (write->kind == OperationKind::write && std::ranges::none_of(writes, may_hide))
-        return write;
+      if (write->kind == OperationKind::write && algo::none_of(writes, may_hide)) return write;
     }
     return nullptr;
   }
@@ -134,8 +132,8 @@ struct TracedNode {
   LogIndex applied;
   std::uint64_t durable = 0;
   std::vector<Entry> log;
-  std::map<Key, Record> store;
-  std::map<std::string, std::pair<std::vector<Entry>, std::uint64_t>> backups;  // log, durable
+  TreeMap<Key, Record> store;
+  TreeMap<std::string, std::pair<std::vector<Entry>, std::uint64_t>> backups;  // log, durable
 
   void apply(const Entry& entry) {
     store.erase(entry.key);
@@ -223,8 +221,8 @@ class TracedCluster {
     return out;
   }
 
-  std::map<Key, TracedKey> keys;
-  std::map<NodeId, TracedNode> nodes;
+  TreeMap<Key, TracedKey> keys;
+  TreeMap<NodeId, TracedNode> nodes;
   bool shows_stores;
 
  private:
@@ -240,7 +238,7 @@ class TracedCluster {
     } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
       node.append({.seq = removed->seq, .key = removed->key, .record = std::nullopt});
     } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
-      for (auto [key, record] : std::map(node.store)) {
+      for (auto [key, record] : TreeMap(node.store)) {
         if (partition_of(key, partitions_) != dropped->partition) continue;
         record.erased = true;
         node.append({.seq = dropped->seq,
@@ -251,7 +249,7 @@ class TracedCluster {
       node.durable = std::max(node.durable, durable->up_to);
     } else if (const auto* recovered = std::get_if<fact::StoreRecovered>(&fact)) {
       node.durable = recovered->up_to;
-      std::erase_if(node.log, [&node](const auto& entry) { return entry.seq > node.durable; });
+      algo::erase_if(node.log, [&node](const auto& entry) { return entry.seq > node.durable; });
       node.keep_durable_only();
     } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
       if (wiped->part == "consensus") return;
@@ -288,7 +286,7 @@ class TracedCluster {
   bool external_;
   std::uint32_t partitions_;
   std::shared_ptr<const PartitionMap> map_;
-  std::set<NodeId> members_;
+  TreeSet<NodeId> members_;
   LogIndex members_index_;
 };
 

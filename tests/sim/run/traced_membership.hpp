@@ -3,22 +3,22 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/facts.hpp"
 #include "model/partition_map.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::test {
 
 // For health checks, and capacities of 0 or 1. tests/e2e/cluster checks the other detectors.
 class TracedMembership {
  public:
-  using Values = std::map<std::string, std::optional<std::int64_t>>;
+  using Values = TreeMap<std::string, std::optional<std::int64_t>>;
 
   explicit TracedMembership(const ClusterOptions& cluster) {
     for (const auto& [node, capacity] : cluster.capacities) {
@@ -130,7 +130,7 @@ class TracedMembership {
           moved += maps_[i - 1].owns(owner, PartitionId(p)) ? 0 : 1;
         }
       }
-      const auto copying = std::ranges::count(maps_[i].moves, false, &Move::is_switched);
+      const auto copying = algo::count(maps_[i].moves, false, &Move::is_switched);
       most = std::max(most, maps_[i].changed.empty() ? moved - before : copying);
     }
     values["partitions_moved"] = moved;
@@ -145,7 +145,7 @@ class TracedMembership {
       if (maps_.empty() || !is_member(node) || without_data_.contains(node)) continue;
       double& load = loads.emplace_back();
       for (const std::vector<NodeId>& owners : maps_.back().owners) {
-        load += static_cast<double>(std::ranges::count(owners, node));
+        load += static_cast<double>(algo::count(owners, node));
       }
       all += load;
     }
@@ -157,20 +157,20 @@ class TracedMembership {
     values["load_deviation_ppm"] = std::llround(std::sqrt(squares / count) * 1e6);
   }
 
-  std::set<NodeId> without_data_;
-  std::set<NodeId> of_old_cluster_;  // left behind by `force-new-cluster`
-  std::map<NodeId, Incarnation> joined_;
-  std::map<NodeId, Incarnation> left_;
+  TreeSet<NodeId> without_data_;
+  TreeSet<NodeId> of_old_cluster_;  // left behind by `force-new-cluster`
+  TreeMap<NodeId, Incarnation> joined_;
+  TreeMap<NodeId, Incarnation> left_;
   std::vector<PartitionMap> maps_;
-  std::set<std::uint64_t> terms_;  // with a leader
+  TreeSet<std::uint64_t> terms_;  // with a leader
   NodeId leader_;
-  std::map<PartitionId, std::map<std::uint64_t, NodeId>> primaries_;  // by epoch
-  std::map<NodeId, MonotonicTime> started_;                           // of running nodes
-  std::map<NodeId, MonotonicTime> crashed_;
-  std::set<NodeId> undetected_;
-  std::map<NodeId, std::map<std::pair<NodeId, Incarnation>, int>> views_;
-  std::map<NodeId, std::set<std::pair<Incarnation, int>>> doubts_;  // that nobody has taken back
-  std::map<int, std::int64_t> mistakes_;
+  TreeMap<PartitionId, TreeMap<std::uint64_t, NodeId>> primaries_;  // by epoch
+  TreeMap<NodeId, MonotonicTime> started_;                          // of running nodes
+  TreeMap<NodeId, MonotonicTime> crashed_;
+  TreeSet<NodeId> undetected_;
+  TreeMap<NodeId, TreeMap<std::pair<NodeId, Incarnation>, int>> views_;
+  TreeMap<NodeId, TreeSet<std::pair<Incarnation, int>>> doubts_;  // that nobody has taken back
+  TreeMap<int, std::int64_t> mistakes_;
   std::int64_t detections_ = 0;
   Duration detection_sum_{};
 };

@@ -5,15 +5,16 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "tests/sim/run/traced_cluster.hpp"
 #include "tests/sim/run/traced_membership.hpp"
@@ -22,7 +23,7 @@ namespace rejoin::test {
 
 class TracedMetrics final : public sim::TraceSink {
  public:
-  using Values = std::map<std::string, std::optional<std::int64_t>>;
+  using Values = TreeMap<std::string, std::optional<std::int64_t>>;
 
   explicit TracedMetrics(const Schedule& schedule)
       : schedule_(schedule),
@@ -164,14 +165,14 @@ class TracedMetrics final : public sim::TraceSink {
   }
 
   void count_operations(const RunRecord& record) {
-    std::map<RequestId, MonotonicTime> abandoned;
+    TreeMap<RequestId, MonotonicTime> abandoned;
     for (const Row& row : facts_) {
       const auto* const f = std::get_if<fact::OperationAbandoned>(&row.fact);
       if (f != nullptr) abandoned[f->operation.id] = row.at;
     }
-    std::map<std::string, std::multiset<Duration>> latencies = {{"read", {}}, {"write", {}}};
-    std::map<MonotonicTime, int> outages;  // how many begin at each moment, less how many end
-    std::map<std::pair<ClientId, std::string>, std::optional<MonotonicTime>> last_failures;
+    TreeMap<std::string, std::multiset<Duration>> latencies = {{"read", {}}, {"write", {}}};
+    TreeMap<MonotonicTime, int> outages;  // how many begin at each moment, less how many end
+    TreeMap<std::pair<ClientId, std::string>, std::optional<MonotonicTime>> last_failures;
     MonotonicTime ended{};
     std::multiset<MonotonicTime> answers;
     MonotonicTime first = kForever;
@@ -277,7 +278,7 @@ class TracedMetrics final : public sim::TraceSink {
     total_.missing += now.missing - before.missing;
     for (const Operation* write : history.newest(history.acknowledged)) {
       if (write->kind == OperationKind::remove) continue;
-      const std::int64_t copies = std::ranges::count_if(cluster_.nodes, [&](const auto& node) {
+      const std::int64_t copies = algo::count_if(cluster_.nodes, [&](const auto& node) {
         const TracedNode::Record* const record = node.second.known(key);
         return node.second.up && record != nullptr &&
                history.any_not_older(record->origins, *write);
@@ -310,7 +311,8 @@ class TracedMetrics final : public sim::TraceSink {
     if (found && deleted) resurrected_.insert(read.key);
     const auto newer_than = [&](const std::vector<RequestId>& shown) {
       std::vector<const Operation*> out = history.list(owed);
-      std::erase_if(out, [&](const Operation* write) { return !history.all_older(shown, *write); });
+      algo::erase_if(out,
+                     [&](const Operation* write) { return !history.all_older(shown, *write); });
       return out;
     };
     std::vector<const Operation*> lag = newer_than(read.observed);
@@ -351,7 +353,7 @@ class TracedMetrics final : public sim::TraceSink {
 
   [[nodiscard]] bool is_absent(const Key& key, const TracedKey& history) const {
     const std::vector<const Operation*> newest = history.newest(history.acknowledged);
-    const auto remove = std::ranges::find(newest, OperationKind::remove, &Operation::kind);
+    const auto remove = algo::find(newest, OperationKind::remove, &Operation::kind);
     bool old_value_remains = false;
     for (const auto& [id, node] : cluster_.nodes) {
       const TracedNode::Record* const record = node.known(key);
@@ -365,7 +367,7 @@ class TracedMetrics final : public sim::TraceSink {
         const auto covers = [&](RequestId origin) {
           return origin == write->id || history.is_older(write->id, origin);
         };
-        if (!record->erased && std::ranges::any_of(record->origins, covers)) return false;
+        if (!record->erased && algo::any_of(record->origins, covers)) return false;
       }
       if (remove == newest.end()) continue;
       if (history.any_not_older(record->origins, **remove)) return false;
@@ -375,7 +377,7 @@ class TracedMetrics final : public sim::TraceSink {
   }
 
   void count_losses(const RunRecord& record) {
-    std::map<Key, std::map<NodeId, bool>> last_reads;  // whether each was wrong
+    TreeMap<Key, TreeMap<NodeId, bool>> last_reads;  // whether each was wrong
     for (const Operation& read : record.history) {
       if (read.result == ResultKind::value || read.result == ResultKind::not_found)
         last_reads[read.key][read.served_by] = wrong_reads_.contains(read.id);
@@ -384,21 +386,20 @@ class TracedMetrics final : public sim::TraceSink {
       const auto was_wrong = [&reads = last_reads[key]](const auto& node) {
         return !node.second.up || (reads.contains(node.first) && reads.at(node.first));
       };
-      if (cluster_.shows_stores ? is_absent(key, history)
-                                : std::ranges::all_of(cluster_.nodes, was_wrong))
+      if (cluster_.shows_stores ? is_absent(key, history) : algo::all_of(cluster_.nodes, was_wrong))
         add(cluster_.is_served(key) ? "lost_writes" : "unavailable_writes", 1);
     }
   }
 
   void count_conflicts() {
     for (const Write& write : overruled_) {
-      const bool held = std::ranges::any_of(cluster_.nodes, [&write](const auto& node) {
+      const bool held = algo::any_of(cluster_.nodes, [&write](const auto& node) {
         const TracedNode::Record* const record = node.second.held(write.first);
-        return record != nullptr && std::ranges::count(record->origins, write.second) != 0;
+        return record != nullptr && algo::count(record->origins, write.second) != 0;
       });
       if (!held) conflicts_.insert(write);
     }
-    values_["conflicts_lost"] = std::ranges::count_if(conflicts_, [this](const Write& write) {
+    values_["conflicts_lost"] = algo::count_if(conflicts_, [this](const Write& write) {
       const auto found = history_.find(write.second);
       return found != history_.end() && found->second->result == ResultKind::ok;
     });
@@ -407,8 +408,8 @@ class TracedMetrics final : public sim::TraceSink {
   // Walks back from the end: any fault met before the last write of a repair makes it zero.
   [[nodiscard]] std::int64_t converged_after(const RunRecord& record) const {
     std::vector<bool> counts(facts_.size());
-    std::set<std::string> cuts;
-    std::set<std::string> healed;
+    TreeSet<std::string> cuts;
+    TreeSet<std::string> healed;
     auto fault = record.faults.begin();
     for (std::size_t i = 0; i < facts_.size(); ++i) {
       const Row& row = facts_[i];
@@ -451,19 +452,19 @@ class TracedMetrics final : public sim::TraceSink {
   std::vector<Row> facts_;
   Values values_;
   TracedCluster cluster_;
-  std::map<RequestId, const Operation*> history_;
-  std::map<RequestId, TracedKey::Set> owed_;  // acknowledged when the operation was invoked
-  std::map<Key, TracedCluster::Behind> behind_;
+  TreeMap<RequestId, const Operation*> history_;
+  TreeMap<RequestId, TracedKey::Set> owed_;  // acknowledged when the operation was invoked
+  TreeMap<Key, TracedCluster::Behind> behind_;
   TracedCluster::Behind total_;
   std::vector<Level> levels_{Level{}};  // stale or missing copies, from each moment on
   std::optional<std::int64_t> fewest_;
-  std::set<RequestId> wrong_reads_;
-  std::set<Key> resurrected_;
-  std::set<Write> overruled_;
-  std::set<Write> conflicts_;
-  std::set<LogIndex> removals_;
-  std::set<Epoch> epochs_;
-  std::map<PartitionId, NodeId> primaries_;
+  TreeSet<RequestId> wrong_reads_;
+  TreeSet<Key> resurrected_;
+  TreeSet<Write> overruled_;
+  TreeSet<Write> conflicts_;
+  TreeSet<LogIndex> removals_;
+  TreeSet<Epoch> epochs_;
+  TreeMap<PartitionId, NodeId> primaries_;
 };
 
 }  // namespace rejoin::test

@@ -1,10 +1,10 @@
 // The same events describe the path of a write through every kind of system.
 #include "sim/run/causes/values/value_tracer.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -16,7 +16,7 @@
 namespace rejoin::sim::value_tracer_test {
 namespace {
 
-using Texts = std::set<std::string>;
+using Texts = TreeSet<std::string>;
 
 Schedule schedule_of(const std::string& yaml) {
   const auto scenario = read_scenario("t.yaml", "format: 1\n" + yaml, linked_vocabulary());
@@ -36,7 +36,7 @@ RunRecord traced(const Schedule& schedule, bool has_picture = true) {
 
 // Returns the messages that carried the write of the step `it`.
 std::vector<ValueHop> hops_in(const RunRecord& record) {
-  const auto write = std::ranges::find(record.history, "it", &Operation::label);
+  const auto write = algo::find(record.history, "it", &Operation::label);
   REQUIRE(write != record.history.end());
   REQUIRE(record.values != nullptr);
   return hops_of(record.values->events, write->id);
@@ -80,8 +80,7 @@ TEST_CASE("a write that is cut off has the same hops in the built-in store and i
     REQUIRE(delivered.received != nullptr);
     CHECK(delivered.received->peer == Address(1));
     CHECK(delivered.received->at > delivered.sent->at);
-    const auto cut =
-        std::ranges::find(hops, Address(3), [](auto& each) { return each.sent->peer; });
+    const auto cut = algo::find(hops, Address(3), [](auto& each) { return each.sent->peer; });
     REQUIRE(cut != hops.end());
     REQUIRE(why::loss_of(*cut) == LinkKind(DropReason::partition));
     CHECK(cut->lost->step == "split");

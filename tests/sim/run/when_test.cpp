@@ -1,8 +1,7 @@
 // What a step can wait for: each fact fires it, at whom it names and at nobody else.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
@@ -36,8 +35,8 @@ RunRecord play(std::vector<Step> timeline, std::uint32_t nodes = 3) {
 
 // The row of the step, or null when it never fired.
 const Transition* row(const RunRecord& record, const std::string& label) {
-  const auto found = std::find_if(record.transitions.begin(), record.transitions.end(),
-                                  [&](const Transition& each) { return each.label == label; });
+  const auto found = algo::find_if(record.transitions,
+                                   [&](const Transition& each) { return each.label == label; });
   return found == record.transitions.end() ? nullptr : &*found;
 }
 MonotonicTime fired_at(const RunRecord& record, const std::string& label) {

@@ -2,6 +2,7 @@
 // golden/why.txt, to be understood without the file. Also what a run says of operations and
 // restarts in its rows.
 #include "sim/run/causes/why.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
@@ -51,7 +52,7 @@ Schedule schedule_of(const std::string& yaml) {
 // Checks that the first stale read of that step is explained with these words, in this order.
 void check_why(const RunRecord& record, const std::string& label,
                const std::vector<std::string>& in_order) {
-  const auto read = std::ranges::find_if(record.reads, [&label](const ReadRecord& each) {
+  const auto read = algo::find_if(record.reads, [&label](const ReadRecord& each) {
     return each.stale && each.operation.label == label;
   });
   REQUIRE(read != record.reads.end());

@@ -1,9 +1,7 @@
 #include "sim/run/timeline/workload.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
-
-#include <map>
-#include <set>
 
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
@@ -85,7 +83,7 @@ TEST_CASE("workload: one client waits, and another goes on; its own next operati
       test::step("goes-on", trigger::At{MonotonicTime(10300ms)}, by(OperationKind::write, 1))};
   schedule.check = {"acknowledged-writes-survive"};
   const RunRecord record = run(schedule);
-  std::map<std::string, Operation> by_label;
+  TreeMap<std::string, Operation> by_label;
   for (const Operation& operation : record.history) by_label[operation.label] = operation;
   REQUIRE(by_label.size() == 3);
   CHECK(by_label["goes-on"].id.client == ClientId(1));
@@ -135,8 +133,8 @@ action::Workload load_of(std::uint64_t operations) {
   return out;
 }
 
-std::map<RequestId, Operation> by_id(const RunRecord& record) {
-  std::map<RequestId, Operation> out;
+TreeMap<RequestId, Operation> by_id(const RunRecord& record) {
+  TreeMap<RequestId, Operation> out;
   for (const Operation& operation : record.history) out[operation.id] = operation;
   return out;
 }
@@ -239,7 +237,7 @@ TEST_CASE("workload: values have their size, begin with their name and stay uniq
   action::Workload load = load_of(100);
   load.value_size = {.min = 4, .max = 64};
   const RunRecord record = run(with_load(load));
-  std::set<Value> values;
+  TreeSet<Value> values;
   for (const Operation& operation : record.history) {
     if (operation.kind == OperationKind::write) {
       CHECK(operation.value.starts_with(to_name(operation.id)));

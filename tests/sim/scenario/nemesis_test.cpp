@@ -1,10 +1,10 @@
 // The nemesis section: what it draws, what it may not do, and what people are told who get it
 // wrong.
 #include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/nemesis.hpp"
+#include "model/tree_map.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -51,8 +51,8 @@ const action::Inject* fault_of(const Step& step) {
 }
 
 // What the nemesis added: label to step, as a file would write it.
-std::map<std::string, std::string> steps_of(const Schedule& schedule, const std::string& without) {
-  std::map<std::string, std::string> out;
+TreeMap<std::string, std::string> steps_of(const Schedule& schedule, const std::string& without) {
+  TreeMap<std::string, std::string> out;
   for (const Step& step : schedule.timeline) {
     const action::Inject* const inject = fault_of(step);
     if (inject == nullptr || step.label.starts_with("nemesis-" + without)) continue;
@@ -69,7 +69,7 @@ std::map<std::string, std::string> steps_of(const Schedule& schedule, const std:
 struct Out {
   MonotonicTime from{};
   MonotonicTime until{};
-  std::set<NodeId> nodes{};
+  TreeSet<NodeId> nodes{};
   std::uint32_t roving = 0;
 };
 
@@ -114,8 +114,7 @@ TEST_CASE("every fault says how a nemesis draws it, or why it does not") {
     CHECK(spec.lasts.empty() == !fault.ends);
     if (!spec.lasts.empty()) CHECK(parse_duration_range(spec.lasts).has_value());
     const auto is_param = [&](std::string_view name) {
-      return std::any_of(fault.params.begin(), fault.params.end(),
-                         [&](const ParamSpec& each) { return each.name == name; });
+      return algo::any_of(fault.params, [&](const ParamSpec& each) { return each.name == name; });
     };
     for (const NemesisSpec::Value& value : spec.values) CHECK(is_param(value.param));
     if (!spec.out.empty()) CHECK(is_param(spec.out));
@@ -157,7 +156,7 @@ TEST_CASE("bounded: at any time a majority is in action, and all is over in the 
                     " }\ntimeline: [{ label: end, at: 70s }]\n");
       const std::vector<Out> outs = outs_of(schedule);
       for (const Out& at : outs) {
-        std::set<NodeId> away;
+        TreeSet<NodeId> away;
         std::uint32_t roving = 0;
         for (const Out& each : outs) {
           if (each.from > at.from || (each.until <= at.from && &each != &at)) continue;
@@ -167,7 +166,7 @@ TEST_CASE("bounded: at any time a majority is in action, and all is over in the 
         CHECK(away.size() + roving <= (nodes - 1) / 2);
         most_seen = std::max(most_seen, away.size());
       }
-      std::set<NodeId> losers;
+      TreeSet<NodeId> losers;
       for (const Step& step : schedule.timeline) {
         const action::Inject* const inject = fault_of(step);
         if (inject == nullptr) continue;
@@ -199,7 +198,7 @@ TEST_CASE("bounded: whom the timeline holds out of action is no victim, and make
         drawn("nemesis: { swarm: false }\n", seed,
               "format: 1\ncluster: { nodes: 3, replication: 3 }\n" + timeline);
     for (const Out& out : outs_of(schedule)) {
-      if (out.nodes == std::set<NodeId>{NodeId(3)} && out.from == MonotonicTime(10s)) continue;
+      if (out.nodes == TreeSet<NodeId>{NodeId(3)} && out.from == MonotonicTime(10s)) continue;
       if (out.from == MonotonicTime(40s)) continue;
       CHECK((out.until <= MonotonicTime(10s) || out.from > MonotonicTime(40s)));
       if (out.from > MonotonicTime(40s)) ++after;
@@ -210,17 +209,17 @@ TEST_CASE("bounded: whom the timeline holds out of action is no victim, and make
 
 TEST_CASE("unless told not to, a nemesis has each fault in some seeds alone, and never none") {
   const auto faults_of = [](const std::string& section, std::uint64_t seed) {
-    std::set<std::string> here;
+    TreeSet<std::string> here;
     const Schedule schedule = drawn(section, seed);
     for (const Step& step : schedule.timeline) {
       if (const action::Inject* const inject = fault_of(step)) here.insert(inject->fault);
     }
     return here;
   };
-  std::map<std::string, std::size_t> seeds_with;
+  TreeMap<std::string, std::size_t> seeds_with;
   std::size_t most = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-    const std::set<std::string> here = faults_of("nemesis: { mode: unbounded }\n", seed);
+    const TreeSet<std::string> here = faults_of("nemesis: { mode: unbounded }\n", seed);
     CHECK_FALSE(here.empty());
     CHECK(here == faults_of("nemesis: { mode: unbounded, swarm: true }\n", seed));
     for (const std::string& fault : here) ++seeds_with[fault];
@@ -381,7 +380,7 @@ TEST_CASE("a fault of a nemesis waits for what it is to meet, from its time on")
       return end != nullptr && at != nullptr && end->label == schedule.timeline[s].label &&
              at->time == MonotonicTime(60s);
     };
-    CHECK(std::ranges::any_of(schedule.timeline, is_end));
+    CHECK(algo::any_of(schedule.timeline, is_end));
   }
   CHECK(kills > 3);
   CHECK(refused("nemesis: { " + section).find("needs a fixed time for `kill`") !=
@@ -484,9 +483,8 @@ TEST_CASE("what presets draw is bearable, and every limit is one of a parameter"
   for (const FaultSpec& fault : Faults::all()) {
     for (const NemesisSpec::Most& most : fault.nemesis.bearable) {
       INFO(fault.name << "." << most.param);
-      const auto spec =
-          std::find_if(fault.params.begin(), fault.params.end(),
-                       [&](const ParamSpec& each) { return each.name == most.param; });
+      const auto spec = algo::find_if(
+          fault.params, [&](const ParamSpec& each) { return each.name == most.param; });
       REQUIRE(spec != fault.params.end());
       CHECK(parse_param(*spec, {std::string(most.value)}).has_value());
       CHECK(refused("nemesis: { faults: { " + std::string(fault.name) + ": true } }\n").empty());
@@ -513,7 +511,7 @@ nemesis:
   tolerates: [kills, cluster-kills, delays]
   faults: { kill: { for: 20s..30s }, slow-link: { for: 9s } }
 )";
-  std::map<std::string, int> seen;
+  TreeMap<std::string, int> seen;
   for (std::uint64_t seed = 1; seed <= 6; ++seed) {
     const Schedule schedule = drawn("", seed, head);
     MonotonicTime down_until{};

@@ -1,8 +1,8 @@
 // The scenario files of the project, with the plugins that are linked in.
 #include <filesystem>
-#include <set>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/verify/canonical.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -17,7 +17,7 @@ using namespace rejoin::sim;
 namespace {
 
 std::vector<std::string> project_files() {
-  std::set<std::string> out;
+  TreeSet<std::string> out;
   const auto root = std::filesystem::path(REJOIN_SOURCE_DIR) / "scenarios";
   for (const auto& entry : std::filesystem::recursive_directory_iterator(root)) {
     if (test::is_scenario(entry.path())) out.insert(entry.path().string());

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/sim/scenario/support.hpp"
 
@@ -9,7 +10,7 @@ namespace rejoin::sim::requests_test {
 namespace {
 
 using Texts = std::vector<std::string>;
-using Headers = std::map<std::string, std::string>;
+using Headers = TreeMap<std::string, std::string>;
 
 // The system `program` accepts any request, and reports its parameter `says` as a problem.
 const Vocabulary& vocabulary() {

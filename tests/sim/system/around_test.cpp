@@ -1,11 +1,11 @@
 // The seeds that `around` draws near a timeline.
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/validate/check.hpp"
 #include "tests/sim/system/fake_scenario.hpp"
 
@@ -27,7 +27,7 @@ check: [no-stale-read]
 )";
 
 const Step& step_of(const Schedule& schedule, const char* label) {
-  return *std::ranges::find(schedule.timeline, label, &Step::label);
+  return *algo::find(schedule.timeline, label, &Step::label);
 }
 
 Duration start_of(const Step& step) {
@@ -53,9 +53,9 @@ TEST_CASE("the first seed around a timeline is the timeline itself") {
 }
 
 TEST_CASE("other seeds vary the times, lengths and targets, and keep the story") {
-  std::set<Duration> lengths;
-  std::set<NodeId> victims;
-  std::set<std::size_t> sizes;
+  TreeSet<Duration> lengths;
+  TreeSet<NodeId> victims;
+  TreeSet<std::size_t> sizes;
   for (std::uint64_t seed = 2; seed <= 100; ++seed) {
     CAPTURE(seed);
     const Schedule schedule = schedule_in(kOutage, {}, seed);
@@ -90,7 +90,7 @@ TEST_CASE("a seed adds at most one fault, which ends in time for the last reads"
       const Schedule schedule = schedule_in(kOutage, {{"nemesis", nemesis}}, seed);
       CHECK(complaints_about(schedule).empty());
       CHECK(schedule.timeline.size() <= 4);
-      const auto extra = std::ranges::find(schedule.timeline, Step::Origin::nemesis, &Step::origin);
+      const auto extra = algo::find(schedule.timeline, Step::Origin::nemesis, &Step::origin);
       if (extra == schedule.timeline.end()) continue;
       added.insert(std::get<action::Inject>(extra->action).fault);
       if (std::string(nemesis).find("tolerates") != std::string::npos)

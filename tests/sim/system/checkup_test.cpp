@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "sim/run/validate/check.hpp"
@@ -23,8 +24,8 @@ constexpr const char* kStore =
     "extends: builtin:servers/eventual.yaml\nformat: 1\n"
     "cluster: { system: { fake: { mistake: none } } }\nlimits: { settle: 5s }\n";
 
-tl::expected<Scenario, Diagnostics> read(const std::string& more,
-                                         const std::vector<Override>& settings = {}) {
+tl::expected<Scenario, Diagnostics> scenario_with(const std::string& more,
+                                                  const std::vector<Override>& settings = {}) {
   return read_scenario("t.yaml", kStore + more, linked_vocabulary(), settings);
 }
 
@@ -32,13 +33,13 @@ Scenario standard(const std::string& tolerates, std::uint32_t nodes,
                   std::vector<Override> settings = {}) {
   settings.push_back({"cluster.nodes", std::to_string(nodes)});
   const auto out =
-      read("incidents: standard\nnemesis: { tolerates: [" + tolerates + "] }\n", settings);
+      scenario_with("incidents: standard\nnemesis: { tolerates: [" + tolerates + "] }\n", settings);
   REQUIRE_MESSAGE(out.has_value(), to_text(out.error().front()));
   return *out;
 }
 
 std::string error_of(const std::string& more, const std::vector<Override>& settings = {}) {
-  const auto out = read(more, settings);
+  const auto out = scenario_with(more, settings);
   REQUIRE_FALSE(out.has_value());
   return out.error().front().message;
 }
@@ -52,8 +53,7 @@ Names allowed(const Scenario& scenario) {
 }
 
 std::string incident_of(const Schedule& schedule) {
-  const auto found =
-      std::ranges::find(schedule.requests, RequestKind::incident, &TestRequest::kind);
+  const auto found = algo::find(schedule.requests, RequestKind::incident, &TestRequest::kind);
   return found == schedule.requests.end() ? "" : found->name;
 }
 
@@ -117,9 +117,8 @@ TEST_CASE("no incident or variation asks for more than the file tolerates") {
       for (const Step& step : schedule.timeline) {
         const Names classes = classes_for(step, schedule);
         if (classes.empty()) continue;
-        CHECK_MESSAGE(
-            std::ranges::any_of(classes, [&](auto& each) { return tolerated.contains(each); }),
-            incident_of(schedule), " ", step.label, " with ", join(tolerated));
+        CHECK_MESSAGE(algo::any_of(classes, [&](auto& each) { return tolerated.contains(each); }),
+                      incident_of(schedule), " ", step.label, " with ", join(tolerated));
         if (std::get<action::Inject>(step.action).fault.starts_with("crash"))
           (step.origin == Step::Origin::nemesis ? has_added_crash : has_own_crash) = true;
       }
@@ -161,7 +160,7 @@ TEST_CASE(
     "every fourth seed has the rounds of a file without a checkup, and the others take the "
     "incidents in turn") {
   const Scenario scenario = standard("kills, splits", 3, {{"nemesis.value-size", "2KiB"}});
-  const auto plain = read("nemesis: { tolerates: [kills, splits], value-size: 2KiB }\n");
+  const auto plain = scenario_with("nemesis: { tolerates: [kills, splits], value-size: 2KiB }\n");
   Names seen;
   for (std::uint64_t seed = 1; seed <= 4 * (allowed(scenario).size() + 1) / 3 + 2; ++seed) {
     Schedule schedule = scenario.materialise(seed).value();
@@ -177,7 +176,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a file can drop a standard incident, change one, and add its own") {
-  const auto scenario = read(
+  const auto scenario = scenario_with(
       "incidents:\n  standard: true\n  missed-writes: false\n"
       "  missed-deletes: { timeline: [{ label: T4, after: 9s }] }\n"
       "  mine: { about: my outage, checkup: true, timeline: [{ write: a }, { pause: all-but-last, "
@@ -186,8 +185,7 @@ TEST_CASE("a file can drop a standard incident, change one, and add its own") {
   CHECK_FALSE(allowed(*scenario).contains("missed-writes"));
   const auto yaml_of = [&](const char* name) {
     return to_yaml(
-        scenario
-            ->vary(std::ranges::find(scenario->checkup(), name, &CheckupIncident::name)->variation)
+        scenario->vary(algo::find(scenario->checkup(), name, &CheckupIncident::name)->variation)
             .value());
   };
   CHECK(yaml_of("missed-deletes").find("after: 9s") != std::string::npos);
@@ -198,9 +196,9 @@ TEST_CASE("a file can drop a standard incident, change one, and add its own") {
 TEST_CASE("a standard incident can be removed although it is also inherited") {
   const std::string all = "incidents: standard\nnemesis: { tolerates: [kills] }\n";
   const std::string fewer = "{ standard: true, missed-writes: false }";
-  Names expected = allowed(read(all).value());
+  Names expected = allowed(scenario_with(all).value());
   REQUIRE(expected.erase("missed-writes") == 1);
-  CHECK(allowed(read(all, {{"incidents", fewer}}).value()) == expected);
+  CHECK(allowed(scenario_with(all, {{"incidents", fewer}}).value()) == expected);
   const std::string base = REJOIN_BINARY_DIR "/checkup_test_base.yaml";
   std::ofstream(base) << kStore << all;
   const std::string child = "format: 1\nextends: '" + base + "'\nincidents: " + fewer + '\n';
@@ -218,7 +216,7 @@ TEST_CASE("the incidents use the one node through which the file's own timeline 
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     if (operate == nullptr) continue;
     CHECK(operate->via == NodeId(2));
-    CHECK(std::ranges::count(operate->keys, "own") == 0);
+    CHECK(algo::count(operate->keys, "own") == 0);
   }
   CHECK(std::get<action::Operate>(schedule.timeline.back().action).kind == OperationKind::read);
 }

@@ -5,10 +5,11 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -19,7 +20,7 @@ inline constexpr const char* kConverge = "replicas-converge";
 inline constexpr const char* kSurvive = "acknowledged-writes-survive";
 inline constexpr const char* kLoad = "at: 1s, write: key-1..key-6";
 
-using Names = std::set<std::string>;
+using Names = TreeSet<std::string>;
 
 inline Schedule schedule_in(const std::string& yaml, const std::vector<Override>& settings,
                             std::uint64_t seed = 1) {
@@ -62,7 +63,7 @@ inline Names diagnoses_in(const RunRecord& record) {
 }
 
 inline Duration time_of(const RunRecord& record, const std::string& label) {
-  const auto row = std::ranges::find(record.transitions, label, &Transition::label);
+  const auto row = algo::find(record.transitions, label, &Transition::label);
   REQUIRE(row != record.transitions.end());
   return row->at.time_since_epoch();
 }

@@ -3,8 +3,6 @@
 // Any node takes a change, dates it, sends it once to each owner of its key, and acknowledges it at
 // once. Each `period`, a node sends a digest to its peers, and one whose digest differs replies
 // with its records. Its disk is a map that outlives its process.
-#include <algorithm>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,8 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "model/value_name.hpp"
 #include "sim/system/reads/replica_reader.hpp"
 #include "sim/system/requests.hpp"
@@ -28,7 +28,7 @@ struct Stamped {
   std::uint64_t time = 0;
   REJOIN_FIELDS(value, time)
 };
-using Records = std::map<Key, Stamped>;
+using Records = TreeMap<Key, Stamped>;
 
 struct Gossip {
   static constexpr MessageKind kind = kOwnMessage;
@@ -46,7 +46,7 @@ std::optional<Gossip> gossip_in(const Frame& frame) {
 struct Cluster {
   const Schedule& schedule;
   const World& world;
-  std::map<NodeId, Records> disks{};
+  TreeMap<NodeId, Records> disks{};
 
   template <class T>
   [[nodiscard]] const T& param(std::string_view name) const {
@@ -133,7 +133,7 @@ class Replica final : public Process {
 
   [[nodiscard]] Records shared_with(NodeId peer) const {
     Records out = records();
-    std::erase_if(out, [&](const auto& each) {
+    algo::erase_if(out, [&](const auto& each) {
       return !cluster_.owns(peer, each.first) ||
              (each.second.value.empty() && cluster_.makes("skips-deletes"));
     });

@@ -3,11 +3,12 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "tests/sim/system/fake_scenario.hpp"
 
 namespace rejoin::sim::fake_store::rounds_test {
@@ -66,7 +67,7 @@ std::vector<Duration> outages(const std::vector<Override>& settings) {
       if (longest != 0s) out.push_back(longest);
     }
   }
-  std::ranges::stable_sort(out);
+  algo::stable_sort(out);
   REQUIRE(out.size() > 40);
   return out;
 }
@@ -79,8 +80,8 @@ TEST_CASE("the outages of rounds fall on both sides of notices-after") {
         outages({{"cluster.system.notices-after", rejoin::to_text(notice)}});
     const auto is_shorter = [notice](Duration each) { return notice / 10 < each && each < notice; };
     const auto is_longer = [notice](Duration each) { return each > notice; };
-    CHECK(std::ranges::count_if(all, is_shorter) > std::ssize(all) / 10);
-    CHECK(std::ranges::count_if(all, is_longer) > std::ssize(all) / 5);
+    CHECK(algo::count_if(all, is_shorter) > std::ssize(all) / 10);
+    CHECK(algo::count_if(all, is_longer) > std::ssize(all) / 5);
   }
 }
 
@@ -103,32 +104,32 @@ TEST_CASE("each round has load and faults, and follows a wait for the replicas")
       const auto parts = parts_of(rounds_of(tolerates, seed));
       REQUIRE(parts.size() == 6);
       for (std::size_t round = 1; round < parts.size(); ++round) {
-        CHECK(std::ranges::any_of(parts[round], is_load));
-        CHECK(std::ranges::count(parts[round], Step::Origin::nemesis, &Step::origin) != 0);
+        CHECK(algo::any_of(parts[round], is_load));
+        CHECK(algo::count(parts[round], Step::Origin::nemesis, &Step::origin) != 0);
       }
     }
   }
 }
 
 TEST_CASE("splits have groups of any size, which both take writes") {
-  std::set<std::size_t> sizes;
+  TreeSet<std::size_t> sizes;
   for (std::uint64_t seed = 1; seed <= 6; ++seed) {
     const Schedule schedule = rounds_of("splits", seed);
     for (const Step& split : schedule.timeline) {
       if (fault_of(split) == nullptr || fault_of(split)->fault != "partition") continue;
       const Selectors group = fault_of(split)->params.get<std::vector<Selectors>>("groups").front();
-      std::set<bool> sides;
+      TreeSet<bool> sides;
       for (const Step& step : schedule.timeline) {
         const auto* const write = std::get_if<action::Operate>(&step.action);
         if (write != nullptr && !write->via.is_none() && is_during(step, split))
-          sides.insert(std::ranges::count(group, write->via, &Selector::node) != 0);
+          sides.insert(algo::count(group, write->via, &Selector::node) != 0);
       }
-      const auto nodes = static_cast<std::size_t>(
-          std::ranges::count(group, Selector::Kind::node, &Selector::kind));
+      const auto nodes =
+          static_cast<std::size_t>(algo::count(group, Selector::Kind::node, &Selector::kind));
       if (sides.size() == 2) sizes.insert(std::min(nodes, 5 - nodes));
     }
   }
-  CHECK(sizes == std::set<std::size_t>{1, 2});
+  CHECK(sizes == TreeSet<std::size_t>{1, 2});
 }
 
 TEST_CASE("changes of the members are guarded, and overlap with outages") {
@@ -146,7 +147,7 @@ TEST_CASE("changes of the members are guarded, and overlap with outages") {
       const auto covers_it = [&step](const Step& each) {
         return &each != &step && is_during(step, each);
       };
-      if (std::ranges::any_of(schedule.timeline, covers_it)) overlapping.insert(change);
+      if (algo::any_of(schedule.timeline, covers_it)) overlapping.insert(change);
     }
   }
   CHECK(overlapping == Names{"join", "leave", "wipe"});

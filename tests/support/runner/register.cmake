@@ -44,31 +44,21 @@ function(rejoin_test_program program)
 endfunction()
 
 # rejoin_suite(NAME FOLDERS FOLDER... [LINK LIBRARY...] [TIER extended] [TARGETS ...] [PACKAGES ...]
-#              [EXTENDED_TARGETS ...] [EXTENDED_PACKAGES ...] [SUFFIX WORD] [MERGE_INTO SUITE]
-#              [OWN_ALLOCATOR]):
+#              [EXTENDED_TARGETS ...] [EXTENDED_PACKAGES ...] [SUFFIX WORD] [OWN_ALLOCATOR]):
 # the program NAME_test, one translation unit with the doctest cases of tests/FOLDER/*.cpp. Each case
 # is a ctest test named "FOLDER[ WORD]: case". It has the tier of the suite, or else of the case.
-# With REJOIN_MERGE, the cases become part of the program of SUITE, which must be defined earlier.
 function(rejoin_suite name)
-  cmake_parse_arguments(PARSE_ARGV 1 its OWN_ALLOCATOR "TIER;SUFFIX;MERGE_INTO"
+  cmake_parse_arguments(PARSE_ARGV 1 its OWN_ALLOCATOR "TIER;SUFFIX"
     "FOLDERS;LINK;TARGETS;PACKAGES;EXTENDED_TARGETS;EXTENDED_PACKAGES")
   set(program ${name}_test)
   list(TRANSFORM its_FOLDERS REPLACE "^.+$" "${CMAKE_CURRENT_SOURCE_DIR}/\\0/*.cpp" OUTPUT_VARIABLE globs)
   file(GLOB sources CONFIGURE_DEPENDS ${globs})
-  if(REJOIN_MERGE AND its_MERGE_INTO)
-    set(program ${its_MERGE_INTO}_test)
-  else()
-    rejoin_test_program(${program} --tier=${its_TIER} --suffix=${its_SUFFIX})
-  endif()
+  rejoin_test_program(${program} --tier=${its_TIER} --suffix=${its_SUFFIX})
   target_sources(${program} PRIVATE ${sources})
-  # As in rejoin_program, the core comes first, because its template instances may be optimized.
-  set(others ${its_LINK})
-  list(REMOVE_ITEM others ${REJOIN_CORE} rejoin_protocols_hunt)
-  list(REMOVE_ITEM its_LINK ${others})
   if(NOT its_OWN_ALLOCATOR)
     list(PREPEND its_LINK rejoin_allocator)
   endif()
-  rejoin_link(${program} ${its_LINK} ${others} rejoin_test_support)
+  rejoin_link(${program} ${its_LINK} rejoin_test_support)
 
   if(its_TARGETS)
     add_dependencies(${program} ${its_TARGETS})

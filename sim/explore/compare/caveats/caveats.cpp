@@ -1,13 +1,13 @@
 #include "sim/explore/compare/caveats/caveats.hpp"
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
 #include "sim/explore/compare/caveats/hazard_run.hpp"
@@ -145,7 +145,7 @@ class Search {
 
   std::vector<Hazard> harmful_to(const AttackedCandidate& winner) {
     std::vector<Hazard> out = hazards_for(winner);
-    std::erase_if(out, [&winner](const Hazard& each) {
+    algo::erase_if(out, [&winner](const Hazard& each) {
       return !is_harmed(*find_named(winner.results, each.name));
     });
     return out;
@@ -162,7 +162,7 @@ class Search {
       if (rival.rank == CandidateRank::disqualified) continue;
       const auto decisive = results_of(untried(rival), harmful);
       if (!decisive) return;
-      if (std::ranges::none_of(decisive->results, survives)) continue;
+      if (algo::none_of(decisive->results, survives)) continue;
       // A rival of another kind has other hazards of its own.
       std::vector<Hazard> both = hazards_for(*decisive);
       for (const Hazard& each : harmful) {
@@ -205,13 +205,13 @@ class Search {
     }
     const auto all = results_of(winner, hazards_for(winner), fixes);
     if (!all) return std::nullopt;
-    return std::ranges::none_of(all->results, [&winner](const HazardResult& each) {
+    return algo::none_of(all->results, [&winner](const HazardResult& each) {
       return is_harmed(each) && each.harm > find_named(winner.results, each.name)->harm;
     });
   }
 
   void find_remedy(const Hazard& hazard, AttackedCandidate& winner) {
-    const auto result = std::ranges::find(winner.results, hazard.name, &HazardResult::name);
+    const auto result = algo::find(winner.results, hazard.name, &HazardResult::name);
     if (result == winner.results.end()) return;
     const Scenario& scenario = scenarios_[winner.strategy][winner.cell];
     for (const Remedy& each : trial_remedies(scenario, *result)) {
@@ -256,11 +256,11 @@ class Search {
     const auto is_workload = [](const Step& step) {
       return std::holds_alternative<action::Workload>(step.action);
     };
-    return std::ranges::all_of(candidate.parts(), [&](const RankedCandidate& part) {
+    return algo::all_of(candidate.parts(), [&](const RankedCandidate& part) {
       if (!scenario_of(part).has("preload")) return true;
       const auto schedule = scenario_of(part).materialise(record_.first_seed);
       return schedule && schedule->preload.keys.count <= kSampleKeysMax &&
-             std::ranges::none_of(schedule->timeline, is_workload);
+             algo::none_of(schedule->timeline, is_workload);
     });
   }
 
@@ -310,8 +310,8 @@ class Search {
   const std::vector<std::vector<Scenario>>& scenarios_;
   const FinishedRuns& finished_;
   Caveats found_;
-  std::set<CompareTask> missing_;
-  std::map<std::pair<std::size_t, std::size_t>, std::vector<Hazard>> hazards_;
+  TreeSet<CompareTask> missing_;
+  TreeMap<std::pair<std::size_t, std::size_t>, std::vector<Hazard>> hazards_;
 };
 
 // Without a preload, the added values are as long as those of the first step that writes.

@@ -1,8 +1,8 @@
 #include "sim/explore/compare/caveats/hazard_run.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/input_error.hpp"
 #include "model/listing.hpp"
@@ -11,9 +11,9 @@
 #include "sim/explore/compare/caveats/remedies.hpp"
 #include "sim/explore/compare/caveats/system_search.hpp"
 #include "sim/explore/fuzz/checkup/harms.hpp"
-#include "sim/explore/signature.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/invariants/codes.hpp"
+#include "sim/rerun/signature.hpp"
 #include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::sim {
@@ -39,7 +39,7 @@ HazardRun counted_harm(const ComparedRun& run) {
   if (stale != 0)
     return {.harm = HazardHarm::stale, .detail = count(stale, "key") + " never repaired"};
   if (run.broken.empty()) return {};
-  const auto loss = std::ranges::find(run.broken, kWritesSurvive, &BrokenInvariant::invariant);
+  const auto loss = algo::find(run.broken, kWritesSurvive, &BrokenInvariant::invariant);
   return loss == run.broken.end()
              ? HazardRun{.harm = HazardHarm::failure,
                          .detail = "violates " + run.broken.front().invariant}
@@ -71,8 +71,8 @@ HazardRun harm_in(const Signature& failure, const RunRecord& record) {
 }
 
 bool has_tested_change(const RunRecord& record) {
-  return std::ranges::any_of(record.history, [](const Operation& each) {
-    return each.result == ResultKind::ok && std::ranges::count(kTestedLabels, each.label) != 0;
+  return algo::any_of(record.history, [](const Operation& each) {
+    return each.result == ResultKind::ok && algo::count(kTestedLabels, each.label) != 0;
   });
 }
 
@@ -148,7 +148,7 @@ HazardResult result_of(const Hazard& hazard, const ComparedRun& run, std::uint64
   } else if (run.end != RunEnd::whole || run.verdict == Verdict::vacuous) {
     out.detail = run.says;
   } else {
-    const auto lag = std::ranges::find(run.lags, kBeforePassLabel, &StepLag::label);
+    const auto lag = algo::find(run.lags, kBeforePassLabel, &StepLag::label);
     const bool is_late = out.period != 0ns && lag != run.lags.end() && lag->copies != 0;
     out.outcome = is_late ? Outcome::late : Outcome::survived;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "protocols/replication/replication.hpp"
@@ -121,7 +122,7 @@ std::string recovery_steps(const Schedule& schedule) {
                     ", after: " + rejoin::to_text(ParamValue(wait)) + ", wait: true }";
   const Duration cycle = pass_cycle(schedule.node);
   if (cycle == 0ns) return out;
-  const bool takes_orders = std::ranges::any_of(schedule.node.sync.mechanisms, [](auto& each) {
+  const bool takes_orders = algo::any_of(schedule.node.sync.mechanisms, [](auto& each) {
     return pass_period(each) != 0ns && takes_repair_orders(*Mechanisms::find(each.name));
   });
   if (takes_orders) out += "\n  - { label: pass, after: 1s, repair: nodes }";
@@ -225,7 +226,7 @@ std::string misfit_of(const Hazard& hazard, const Schedule& schedule) {
     return "it needs the built-in store; `--set hazard=search` takes its place";
   const ClusterOptions& cluster = schedule.cluster;
   const auto is_founder = [&cluster](NodeId node) { return is_initial_member(cluster, node); };
-  if (std::cmp_less(std::ranges::count_if(nodes_that(cluster, &Role::holds_data), is_founder),
+  if (std::cmp_less(algo::count_if(nodes_that(cluster, &Role::holds_data), is_founder),
                     hazard.nodes))
     return "it needs " + std::to_string(hazard.nodes) + " nodes";
   if (is_external(schedule) ? cluster.copies == 1 : schedule.node.partitioning.replication < 2)
@@ -253,7 +254,7 @@ std::vector<Hazard> hazards_of(const Scenario& scenario) {
   std::vector<Hazard> out = hazards();
   const auto schedule = scenario.materialise(scenario.seed());
   if (!schedule || !hazard_scenario::is_external(*schedule)) return out;
-  std::erase_if(out, [](const Hazard& each) { return !each.nemesis.empty(); });
+  algo::erase_if(out, [](const Hazard& each) { return !each.nemesis.empty(); });
   for (Hazard& each : parts_of_search(scenario)) out.push_back(std::move(each));
   return out;
 }

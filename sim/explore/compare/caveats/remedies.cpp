@@ -1,14 +1,14 @@
 #include "sim/explore/compare/caveats/remedies.hpp"
 
-#include <algorithm>
 #include <string_view>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/listing.hpp"
 #include "reports/comparison/parts.hpp"
 #include "sim/builtin/measures/upkeep.hpp"
 #include "sim/explore/compare/caveats/hazards.hpp"
-#include "sim/explore/selection.hpp"
+#include "sim/rerun/selection.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/merge/presets.hpp"
 
@@ -71,7 +71,7 @@ constexpr Fix kFixes[] = {{"clocks", HazardHarm::stale, hybrid_clocks},
 
 void add_fix(const Fix& fix, const Scenario& scenario, const Schedule& schedule, Remedy& remedy) {
   for (Override& each : fix.settings(scenario, schedule)) {
-    if (std::ranges::count(remedy.settings, each.path, &Override::path) == 0)
+    if (algo::count(remedy.settings, each.path, &Override::path) == 0)
       remedy.settings.push_back(std::move(each));
   }
   remedy.suffix.append(1, kRemedyMark).append(fix.name);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/listing.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -81,7 +82,7 @@ tl::expected<Scenario, Diagnostics> with_checkup(const Scenario& scenario, const
   test.erase("checkup");
   test.erase("around");
   const Tree* const own = test.find("incidents");
-  const bool is_checkup = own == nullptr || std::ranges::all_of(own->entries, is_of_checkup);
+  const bool is_checkup = own == nullptr || algo::all_of(own->entries, is_of_checkup);
   std::vector<Override> overrides;
   if (own == nullptr) overrides.push_back({"incidents", "standard"});
   if (!incident.empty()) overrides.push_back({kIncidentPath, incident});
@@ -93,7 +94,7 @@ tl::expected<Scenario, Diagnostics> with_seeds(const Scenario& scenario, const S
   Tree test = own_test(scenario);
   // Other incidents are parts of their own.
   if (const Tree* const own = test.find("incidents");
-      own != nullptr && !std::ranges::all_of(own->entries, is_of_checkup))
+      own != nullptr && !algo::all_of(own->entries, is_of_checkup))
     test.erase("incidents");
   complete_test(test, schedule, /*has_rounds=*/true);
   return read_again(scenario, std::move(test), {});
@@ -148,7 +149,7 @@ tl::expected<Scenario, Diagnostics> with_part_of_search(const Scenario& scenario
 
 std::string checks_for(const Schedule& schedule) {
   const bool shows_copies = capabilities_of(schedule).reads_own_copy ||
-                            std::ranges::count(schedule.check, "replicas-converge") != 0;
+                            algo::count(schedule.check, "replicas-converge") != 0;
   return shows_copies ? "[acknowledged-writes-survive, replicas-converge]"
                       : "[acknowledged-writes-survive]";
 }

@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <cstdlib>
 #include <optional>
-#include <set>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/params.hpp"
 #include "model/records/metrics.hpp"
+#include "model/tree_map.hpp"
 #include "reports/comparison/candidate.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/reruns.hpp"
@@ -28,7 +29,7 @@ using reports::kNever;
 
 Changes joined(Changes changes, const Changes& more) {
   for (const SettingChange& each : more) {
-    const auto known = std::ranges::find(changes, each.path, &SettingChange::path);
+    const auto known = algo::find(changes, each.path, &SettingChange::path);
     if (known == changes.end()) {
       changes.push_back(each);
     } else {
@@ -52,7 +53,7 @@ bool can_have_bottleneck(const Defeat& defeat) {
 std::int64_t value_in(const ComparedRun& run, const Defeat& defeat) {
   if (defeat.kind != Kind::violation)
     return reports::ranked_value(run, defeat.subject).value_or(kNever);
-  return std::ranges::count(run.broken, defeat.subject, &BrokenInvariant::invariant);
+  return algo::count(run.broken, defeat.subject, &BrokenInvariant::invariant);
 }
 
 std::int64_t harm_in(const ComparedRun& run) {
@@ -113,7 +114,7 @@ class Search {
       }
     }
     // A failure without a cause comes first, and then those that are closest to a win.
-    std::ranges::stable_sort(losers, {}, [&](const auto& each) {
+    algo::stable_sort(losers, {}, [&](const auto& each) {
       const RankedCandidate& loser = *each.second;
       const bool lacks_cause =
           is_failure(*loser.defeat) && reports::witness_of(record_, loser).why.empty();
@@ -122,7 +123,7 @@ class Search {
     std::size_t examined = 0;
     for (const auto& [condition, candidate] : losers) {
       std::vector<Inquiry> inquiries = inquiries_of(conditions[condition], *candidate);
-      std::erase_if(inquiries, [this](const Inquiry& each) { return levers_of(each).empty(); });
+      algo::erase_if(inquiries, [this](const Inquiry& each) { return levers_of(each).empty(); });
       if (inquiries.empty()) continue;
       const bool is_slow = are_runs_long || !candidate_is_built_in(*candidate);
       if (examined >= (is_slow ? kSlowRerunCandidatesMax : kRerunCandidatesMax)) {
@@ -213,7 +214,7 @@ class Search {
         all.push_back(std::move(each));
     }
     // A setting changes only once, and a condition is not the candidate's to choose.
-    std::set<std::string> taken;
+    TreeSet<std::string> taken;
     for (const SettingChange& each : inquiry.changes) taken.insert(normal_name(each.path));
     for (const std::string& path : record_.recommendations.paths) taken.insert(normal_name(path));
     std::vector<Lever> out;
@@ -264,8 +265,7 @@ class Search {
       is_complete = is_complete && run != nullptr;
       if (run != nullptr && run->end == RunEnd::whole) out.push_back({&lever, run});
     }
-    std::ranges::stable_sort(out, {},
-                             [&](const Attempt& each) { return merit(inquiry, *each.run); });
+    algo::stable_sort(out, {}, [&](const Attempt& each) { return merit(inquiry, *each.run); });
     return is_complete ? std::optional(out) : std::nullopt;
   }
 
@@ -293,7 +293,7 @@ class Search {
       const auto attempts = attempts_of(next, levers);
       if (!attempts) return false;
       std::vector<Attempt> chosen = *attempts;
-      std::erase_if(chosen, [&](const Attempt& each) { return !is_confirmed(next, each); });
+      algo::erase_if(chosen, [&](const Attempt& each) { return !is_confirmed(next, each); });
       const bool is_proven = !chosen.empty();
       const std::int64_t harm = harm_in(*next.run);
       if (is_proven && step != 0) chosen = {chosen.front()};
@@ -330,7 +330,7 @@ class Search {
     for (const Bottleneck& each : std::span(next.found).subspan(proven.found.size())) {
       if (each.step == next.found.back().step) break;
       Changes others = next.changes;
-      std::erase_if(others, [&](const auto& other) { return other.path == each.changes[0].path; });
+      algo::erase_if(others, [&](const auto& other) { return other.path == each.changes[0].path; });
       const ComparedRun* const run = rerun(*next.result, next.seed, others);
       is_complete = is_complete && run != nullptr;
       if (run != nullptr && run->end == RunEnd::whole && ends_failure(next.defeat, *run))
@@ -342,7 +342,7 @@ class Search {
   // Returns the record as if the candidate had always had the changes, and had run so many seeds.
   std::optional<ComparisonRecord> changed_record(const RankedCandidate& candidate,
                                                  const Changes& changes, std::uint64_t seeds) {
-    std::map<std::size_t, std::vector<const ComparedRun*>> own;  // by cell
+    TreeMap<std::size_t, std::vector<const ComparedRun*>> own;  // by cell
     bool is_complete = true;
     for (const RankedCandidate& part : candidate.parts()) {
       for (std::uint64_t i = 0; i < seeds; ++i) {
@@ -367,7 +367,7 @@ class Search {
         }
       }
     }
-    std::erase_if(out.confirmations, [&](const Confirmation& each) {
+    algo::erase_if(out.confirmations, [&](const Confirmation& each) {
       return each.strategy == candidate.strategy && own.contains(each.cell);
     });
     out.recommendations = recommend(out);
@@ -389,7 +389,7 @@ class Search {
     while (const auto changed = changed_record(candidate, changes, seeds)) {
       const Recommendation& ranking = changed->recommendations.conditions[condition];
       const RankedCandidate& result =
-          *std::ranges::find(ranking.candidates, candidate.name, &RankedCandidate::name);
+          *algo::find(ranking.candidates, candidate.name, &RankedCandidate::name);
       std::uint64_t wanted = seeds;
       for (const CompareTask& task : next_seeds(*changed)) {
         if (task.strategy == result.strategy && task.cell == result.cell)
@@ -425,8 +425,8 @@ class Search {
   const std::vector<std::vector<Scenario>>& scenarios_;
   const FinishedRuns& finished_;
   Reruns found_;
-  std::set<const ComparedRun*> used_;
-  std::set<CompareTask> missing_;
+  TreeSet<const ComparedRun*> used_;
+  TreeSet<CompareTask> missing_;
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "model/params.hpp"
 #include "protocols/replication/replication.hpp"
@@ -119,7 +120,7 @@ class Proposals {
     const SettingChange& change = lever.changes.front();
     const auto is_same = [&](const Lever& each) { return each.changes[0].path == change.path; };
     if ((lever.parts & slow_parts_) != 0 && change.from != change.to &&
-        std::ranges::none_of(out_, is_same))
+        algo::none_of(out_, is_same))
       out_.push_back(std::move(lever));
   }
   void raise(const Setting& setting, std::int64_t factor, std::string effect, unsigned parts) {
@@ -199,10 +200,10 @@ class Proposals {
       const auto is_more_precise = [](const Lever& lever) {
         return lever.changes.front().path == "tombstones.grace";
       };
-      if (section == "tombstones" && std::ranges::any_of(out_, is_more_precise)) continue;
+      if (section == "tombstones" && algo::any_of(out_, is_more_precise)) continue;
       // A new period has to fit the run and the goal, so pass_sooner chooses it.
       if (section == "sync" && each.path.ends_with(".period")) continue;
-      if (each.alternatives.empty() || std::ranges::count(kGiven, section) != 0) continue;
+      if (each.alternatives.empty() || algo::count(kGiven, section) != 0) continue;
       add({{{each.path, each.value, each.alternatives.front()}},
            each.value.empty() ? "the failure ends with" : "leads to the failure"});
     }
@@ -361,7 +362,7 @@ std::vector<Lever> levers_from_winner(const ComparisonRecord& record, std::size_
   if (record.candidate_settings.empty()) return {};
   const auto value_in = [&record](std::size_t candidate, std::string_view path) {
     const auto& all = record.candidate_settings[candidate];
-    const auto found = std::ranges::find_if(
+    const auto found = algo::find_if(
         all, [path](const CandidateSetting& each) { return same_name(each.path, path); });
     return found == all.end() ? std::string() : found->value;
   };
@@ -378,7 +379,7 @@ std::vector<Lever> levers_from_winner(const ComparisonRecord& record, std::size_
     return value_in(winner, each.path).empty();
   };
   // With a single difference, the rerun would be the winner's own run.
-  if (out.size() == 1 && std::ranges::none_of(record.candidate_settings[strategy], is_only_here))
+  if (out.size() == 1 && algo::none_of(record.candidate_settings[strategy], is_only_here))
     return {};
   return out;
 }

@@ -5,7 +5,7 @@
 
 #include "model/capabilities.hpp"
 #include "sim/builtin/measures/costs.hpp"
-#include "sim/explore/checked_run.hpp"
+#include "sim/rerun/checked_run.hpp"
 #include "sim/run/causes/values/recovery_ledger.hpp"
 #include "sim/system/running_system.hpp"
 

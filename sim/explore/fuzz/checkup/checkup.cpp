@@ -1,9 +1,9 @@
 #include "sim/explore/fuzz/checkup/checkup.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/fuzz/checkup/harms.hpp"
 
@@ -22,7 +22,7 @@ Outcome outcome_of(const Trial& trial) {
 
 // Clients may never notice a replica that stays behind.
 bool has_checked_repair(const Trial& trial) {
-  return std::ranges::any_of(trial.judged, [](const auto& each) {
+  return algo::any_of(trial.judged, [](const auto& each) {
     return each.second != 0 &&
            (each.first == "replicas-converge" || each.first == "redundancy-returns");
   });
@@ -50,7 +50,7 @@ void Checkup::run(Workers& workers, const Listener& listener) {
   const auto started = std::chrono::steady_clock::now();
   const std::vector<CheckupIncident>& all = scenario_.checkup();
   const auto wanted = static_cast<std::uint64_t>(
-      std::ranges::count_if(all, [](const CheckupIncident& each) { return !each.omission; }));
+      algo::count_if(all, [](const CheckupIncident& each) { return !each.omission; }));
   std::vector<std::optional<Trial>> trials(all.size());
   std::uint64_t done = 0;
   std::size_t next = 0;  // to be reported

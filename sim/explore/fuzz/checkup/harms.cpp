@@ -1,8 +1,8 @@
 #include "sim/explore/fuzz/checkup/harms.hpp"
 
-#include <algorithm>
 #include <string_view>
 
+#include "model/algo.hpp"
 #include "model/campaign_record.hpp"
 #include "model/system.hpp"
 #include "sim/explore/fuzz/checkup/premise.hpp"
@@ -150,7 +150,7 @@ std::string first_clause(std::string_view says) {
 
 std::string harm_of(const Signature& failure, const std::string& says, bool is_starting) {
   if (failure.what == "programs-behave") return harms::harm_of_program(failure, says, is_starting);
-  const auto* const row = std::ranges::find_if(harms::kHarms, [&failure](const harms::Harm& each) {
+  const auto* const row = algo::find_if(harms::kHarms, [&failure](const harms::Harm& each) {
     return each.what == failure.what && (each.code.empty() || each.code == failure.code);
   });
   return row != std::end(harms::kHarms) ? std::string(row->words) : failure.what + " is violated";

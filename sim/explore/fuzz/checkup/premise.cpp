@@ -1,7 +1,6 @@
 #include "sim/explore/fuzz/checkup/premise.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "sim/faults/fault.hpp"
 
@@ -12,7 +11,7 @@ std::string unmet_premise(const Schedule& schedule, const RunRecord& record) {
   const auto cuts_links = [](const FaultRecord& each) {
     return Faults::find(each.fault)->traits.ended_by_heal;
   };
-  if (std::ranges::any_of(record.faults, cuts_links)) return {};
+  if (algo::any_of(record.faults, cuts_links)) return {};
   const std::vector<NodeId> replicas = nodes_that(schedule.cluster, &Role::holds_data);
   NodeId spared;
   for (const Operation& write : record.history) {
@@ -22,7 +21,7 @@ std::string unmet_premise(const Schedule& schedule, const RunRecord& record) {
       if (each.from < write.invoked && write.invoked < each.until) down.push_back(each.node);
     }
     if (down.size() != 1 || replicas.size() < 2 || down.front() == write.via ||
-        std::ranges::count(replicas, down.front()) == 0)
+        algo::count(replicas, down.front()) == 0)
       continue;
     if (write.result == ResultKind::ok) return {};
     spared = down.front();
@@ -37,8 +36,7 @@ bool has_refused_all_writes(const RunRecord& record) {
     const auto is_in_force = [&write](const FaultRecord& each) {
       return each.at <= write.invoked && write.invoked < each.until;
     };
-    if (write.kind != OperationKind::write || std::ranges::none_of(record.faults, is_in_force))
-      continue;
+    if (write.kind != OperationKind::write || algo::none_of(record.faults, is_in_force)) continue;
     if (write.result == ResultKind::ok) return false;
     has_tried = true;
   }

@@ -1,8 +1,8 @@
 #include "sim/explore/fuzz/follow_up/follow_up.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "sim/explore/fuzz/reseeds.hpp"
 #include "sim/scenario/draw/features/feature_space.hpp"
@@ -76,7 +76,7 @@ class FollowUp {
     std::vector<Saved*> rest;
     for (Saved& saved : saved_.replayed()) {
       if (!saved.shows || saved.minimal) continue;
-      if (std::ranges::count(groups_, *saved.shows, &Group::signature) == 0) rest.push_back(&saved);
+      if (algo::count(groups_, *saved.shows, &Group::signature) == 0) rest.push_back(&saved);
     }
     behind_ = to_shrink_ = groups.size() + rest.size();
     for (Group* group : groups) {
@@ -202,7 +202,7 @@ class FollowUp {
 
   // Null unless this search has found the same failure, and has kept its file.
   [[nodiscard]] const Group* group_of(const Saved& saved) const {
-    const auto same = std::ranges::find_if(groups_, [&saved](const Group& each) {
+    const auto same = algo::find_if(groups_, [&saved](const Group& each) {
       return each.report.saved == saved.report.file && each.signature == saved.reported;
     });
     return same == groups_.end() ? nullptr : &*same;

@@ -1,9 +1,10 @@
 // Checks that a write is durable on enough replicas when it is acknowledged.
 #include <algorithm>
-#include <map>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/flat_map.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 
@@ -108,8 +109,8 @@ class AcknowledgementsDurable final : public Invariant {
 
   void add_holder(RequestId write, NodeId node, bool is_named) {
     Holders& holders = holders_[write];
-    if (std::ranges::count(holders.possible, node) == 0) holders.possible.push_back(node);
-    if (is_named && std::ranges::count(holders.named, node) == 0) holders.named.push_back(node);
+    if (algo::count(holders.possible, node) == 0) holders.possible.push_back(node);
+    if (is_named && algo::count(holders.named, node) == 0) holders.named.push_back(node);
   }
 
   // Whether a record that does not name the write can stand for it. Its writer, or another client
@@ -141,14 +142,14 @@ class AcknowledgementsDurable final : public Invariant {
       if (write == written.origin) continue;
       const bool merges =
           written.actors != 0 || world.find_write(write)->kind > OperationKind::remove;
-      const bool is_named = std::ranges::count(written.others, write) != 0;
+      const bool is_named = algo::count(written.others, write) != 0;
       if (is_named || (merges && may_be_absorbed(write, written, world))) add(write, is_named);
     }
   }
 
   void release(const FactEvent& event, const Machine& machine, std::vector<Unsynced>& waiting,
                std::uint64_t up_to) {
-    std::erase_if(waiting, [&](const Unsynced& each) {
+    algo::erase_if(waiting, [&](const Unsynced& each) {
       if (each.seq > up_to) return false;
       add_holder(each.write, each.owner, each.is_named);
       if (each.event > machine.synced_event) {
@@ -200,9 +201,9 @@ class AcknowledgementsDurable final : public Invariant {
     }
   }
 
-  std::map<std::pair<NodeId, bool>, Machine> machines_;  // a twin has its own
-  std::map<Key, std::vector<RequestId>> open_;           // unacknowledged writes
-  FlatMap<Holders, RequestId> holders_;                  // for which it has ever been durable
+  TreeMap<std::pair<NodeId, bool>, Machine> machines_;  // a twin has its own
+  TreeMap<Key, std::vector<RequestId>> open_;           // unacknowledged writes
+  FlatMap<Holders, RequestId> holders_;                 // for which it has ever been durable
   bool has_siblings_ = false;
 };
 

@@ -1,9 +1,9 @@
 // Checks that a replica has caught up with its primary when it joins the in-sync set.
-#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/world/repeated_writes.hpp"
 
@@ -20,8 +20,7 @@ class AdmissionsJustified final : public Invariant {
     const auto* const set = &std::get<fact::InSyncChanged>(event.fact);
     const NodeId node = event.source.node;
     const PartitionId partition = set->partition;
-    if (!set->must_be_complete || set->primary == node ||
-        std::ranges::count(set->in_sync, node) == 0)
+    if (!set->must_be_complete || set->primary == node || algo::count(set->in_sync, node) == 0)
       return;
     // A node that replays the cluster's log passes through sets that no longer count.
     const fact::InSyncChanged* const newest = world.leadership_of(partition);

@@ -1,9 +1,8 @@
 // Checks each collection of a tombstone against `tombstones.rule`.
-#include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::collections_justified {
@@ -23,7 +22,7 @@ class CollectionsJustified final : public Invariant {
     if (written == nullptr) return note_owners(event, world);
     if (written->cause == fact::WriteCause::collection) return check(event, *written, world);
     if (options().tombstones == TombstoneRule::keep) return;
-    std::set<RequestId>& seen = seen_[{event.source.node, written->key}];
+    TreeSet<RequestId>& seen = seen_[{event.source.node, written->key}];
     seen.insert(written->origin);
     seen.insert(written->others.begin(), written->others.end());
     if (written->deleted && options().tombstones == TombstoneRule::after_repair)
@@ -91,7 +90,7 @@ class CollectionsJustified final : public Invariant {
     for (const NodeId owner : map->owners_of(collected.partition)) {
       if (gained_[{owner, collected.partition}] >= remove->invoked) continue;
       const auto covers = [&](RequestId id) { return !world.older(id, remove->id); };
-      if (std::ranges::none_of(seen_[{owner, collected.key}], covers)) {
+      if (algo::none_of(seen_[{owner, collected.key}], covers)) {
         fail("owner-missed-delete", to_name(owner) + ", an owner, had never received it", owner,
              world.ledger().had_twin_since(owner, remove->invoked) ? &excuse::kTwin : nullptr);
       }
@@ -106,10 +105,10 @@ class CollectionsJustified final : public Invariant {
     }
   }
 
-  std::map<std::pair<NodeId, Key>, std::set<RequestId>> seen_;  // by each store, ever
-  std::map<std::pair<NodeId, PartitionId>, MonotonicTime> gained_;
+  TreeMap<std::pair<NodeId, Key>, TreeSet<RequestId>> seen_;  // by each store, ever
+  TreeMap<std::pair<NodeId, PartitionId>, MonotonicTime> gained_;
   // For each tombstone of a replica: when its first comparison with each peer began.
-  std::map<std::pair<NodeId, PartitionId>, std::map<RequestId, std::map<NodeId, MonotonicTime>>>
+  TreeMap<std::pair<NodeId, PartitionId>, TreeMap<RequestId, TreeMap<NodeId, MonotonicTime>>>
       compared_;
 };
 

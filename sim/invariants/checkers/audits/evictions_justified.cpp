@@ -1,8 +1,8 @@
 // Checks the verdicts of failure detectors, and the evictions that follow, against their settings.
 #include <algorithm>
-#include <map>
 #include <optional>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
 
@@ -52,7 +52,7 @@ class EvictionsJustified final : public Invariant {
     }
   };
   struct View {
-    std::map<NodeId, Member> members;
+    TreeMap<NodeId, Member> members;
     MonotonicTime elected{};
   };
 
@@ -101,7 +101,7 @@ class EvictionsJustified final : public Invariant {
                    .fields = Details().add("member", member).take()});
   }
 
-  std::map<NodeId, View> views_;
+  TreeMap<NodeId, View> views_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<EvictionsJustified>(

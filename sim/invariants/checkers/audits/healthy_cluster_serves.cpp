@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <string>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/machines.hpp"
@@ -49,13 +50,12 @@ class HealthyClusterServes final : public Invariant {
     const auto is_well = [](const auto& each) {
       return each.second.starts == 0 || (each.second.up && each.second.member);
     };
-    if (world.members().size() < world.copies_wanted() ||
-        !std::ranges::all_of(world.nodes(), is_well))
+    if (world.members().size() < world.copies_wanted() || !algo::all_of(world.nodes(), is_well))
       return;
     const auto has_stopped = [&](const auto& each) {
       return stopped_.contains(each.first, world.partition_of_key(operation.key));
     };
-    if (world.has_primaries() && std::ranges::any_of(world.nodes(), has_stopped)) return;
+    if (world.has_primaries() && algo::any_of(world.nodes(), has_stopped)) return;
     count_judgement();
     if (operation.returned && operation.result != ResultKind::unavailable) return;
     report(event,

@@ -1,8 +1,8 @@
 // Checks that a hybrid clock is never behind the records in its node's store.
 #include <algorithm>
-#include <map>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::hybrid_clocks_advance {
@@ -49,7 +49,7 @@ class HybridClocksAdvance final : public Invariant {
  private:
   using Stamp = std::pair<Version, RequestId>;
   struct Store {
-    std::map<std::uint64_t, Stamp> versions;  // by the sequence number of the change
+    TreeMap<std::uint64_t, Stamp> versions;  // by the sequence number of the change
     Stamp newest;
   };
 
@@ -65,7 +65,7 @@ class HybridClocksAdvance final : public Invariant {
     return newest;
   }
 
-  std::map<NodeId, Store> stores_;
+  TreeMap<NodeId, Store> stores_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<HybridClocksAdvance>(

@@ -1,8 +1,7 @@
 // Checks that every in-sync replica holds every acknowledged write.
-#include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 
@@ -36,17 +35,15 @@ class InSyncReplicasComplete final : public Invariant {
  private:
   struct Trusted {
     std::uint64_t version = 0;
-    std::set<NodeId> running;  // whose current process the newest version names
+    TreeSet<NodeId> running;  // whose current process the newest version names
   };
 
   void on_changed(const FactEvent& event, const fact::InSyncChanged& changed, const World& world) {
     Trusted& set = sets_[changed.partition];
     if (changed.version < set.version) return;
     set.version = changed.version;
-    std::erase_if(set.running, [&changed](NodeId node) {
-      return std::ranges::count(changed.in_sync, node) +
-                 std::ranges::count(changed.eligible, node) ==
-             0;
+    algo::erase_if(set.running, [&changed](NodeId node) {
+      return algo::count(changed.in_sync, node) + algo::count(changed.eligible, node) == 0;
     });
     if (!changed.must_be_complete) return;
     set.running.insert(event.source.node);
@@ -72,7 +69,7 @@ class InSyncReplicasComplete final : public Invariant {
                    .subject = {.write = missed->id}});
   }
 
-  std::map<PartitionId, Trusted> sets_;
+  TreeMap<PartitionId, Trusted> sets_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<InSyncReplicasComplete>(

@@ -1,6 +1,6 @@
 // Checks that a leader's lease ends before its successor is elected.
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/raft_shadow.hpp"
@@ -47,7 +47,7 @@ class LeasesDisjoint final : public Invariant {
     NodeId node;
     MonotonicTime at{};
   };
-  std::map<GroupId, Elected> newest_;
+  TreeMap<GroupId, Elected> newest_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<LeasesDisjoint>(

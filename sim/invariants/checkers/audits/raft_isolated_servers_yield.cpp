@@ -1,8 +1,8 @@
 // Checks that an isolated server neither keeps leading nor keeps raising its term.
-#include <algorithm>
-#include <map>
 #include <string>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 
@@ -54,7 +54,7 @@ class RaftIsolatedServersYield final : public Invariant {
     }
     for (auto& [label, each] : isolated_) {
       for (const auto& [other, nodes] : others_)
-        each.is_disturbed |= std::ranges::count(nodes, each.node) != 0;
+        each.is_disturbed |= algo::count(nodes, each.node) != 0;
     }
   }
 
@@ -95,8 +95,8 @@ class RaftIsolatedServersYield final : public Invariant {
     }
   }
 
-  std::map<std::string, Isolation> isolated_;          // by the label of the fault
-  std::map<std::string, std::vector<NodeId>> others_;  // likewise
+  TreeMap<std::string, Isolation> isolated_;          // by the label of the fault
+  TreeMap<std::string, std::vector<NodeId>> others_;  // likewise
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftIsolatedServersYield>(

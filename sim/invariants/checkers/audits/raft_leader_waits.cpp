@@ -1,7 +1,7 @@
 // Checks that a leader commits an entry of its own term first, and changes one configuration at a
 // time.
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/raft_shadow.hpp"
@@ -67,7 +67,7 @@ class RaftLeaderWaits final : public Invariant {
                    .fields = Details().add("group", group.value).take()});
   }
 
-  std::map<std::pair<NodeId, GroupId>, Tenure> tenures_;
+  TreeMap<std::pair<NodeId, GroupId>, Tenure> tenures_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftLeaderWaits>(

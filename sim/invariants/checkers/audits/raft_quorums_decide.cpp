@@ -1,8 +1,8 @@
 // Checks each election, commit, change of voters and read against the configuration in force.
-#include <algorithm>
-#include <map>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -50,7 +50,7 @@ class RaftQuorumsDecide final : public Invariant {
   };
   struct Group {
     std::vector<Voting> configurations;
-    std::map<Term, MonotonicTime> first_commits;
+    TreeMap<Term, MonotonicTime> first_commits;
   };
   struct Decision {
     std::string kind;
@@ -64,14 +64,14 @@ class RaftQuorumsDecide final : public Invariant {
   }
   static std::size_t common(const Nodes& a, const Nodes& b) {
     return static_cast<std::size_t>(
-        std::ranges::count_if(a, [&b](NodeId node) { return std::ranges::count(b, node) != 0; }));
+        algo::count_if(a, [&b](NodeId node) { return algo::count(b, node) != 0; }));
   }
   // The configurations that a twin appends are in no log that this checker knows.
   static const Excuse* excuse_in(const World& world) {
     const auto had_twin = [&world](const auto& each) {
       return world.ledger().had_twin_since(each.first, {});
     };
-    return std::ranges::any_of(world.nodes(), had_twin) ? &excuse::kTwin : nullptr;
+    return algo::any_of(world.nodes(), had_twin) ? &excuse::kTwin : nullptr;
   }
 
   // Dissertation 4.1: the last one in the server's log. Null if a crash has made that unknown.
@@ -177,7 +177,7 @@ class RaftQuorumsDecide final : public Invariant {
   }
 
   RaftShadow logs_;
-  std::map<GroupId, Group> groups_;
+  TreeMap<GroupId, Group> groups_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftQuorumsDecide>(

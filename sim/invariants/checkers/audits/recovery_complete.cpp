@@ -1,7 +1,8 @@
 // Checks that a node recovers all the records, hints and votes that it called durable.
 #include <algorithm>
-#include <map>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/raft_shadow.hpp"
@@ -42,7 +43,7 @@ class RecoveryComplete final : public Invariant {
     } else if (const auto* hints = std::get_if<fact::HintsDurable>(&what)) {
       disk.hints_durable = hints->up_to;
     } else if (const auto* ended = std::get_if<fact::HintEnded>(&what)) {
-      std::erase_if(disk.hints, [ended](const auto& each) {
+      algo::erase_if(disk.hints, [ended](const auto& each) {
         return each.second == std::pair(ended->owner, ended->origin);
       });
     } else if (const auto* vote = std::get_if<fact::VoteGranted>(&what)) {
@@ -69,11 +70,11 @@ class RecoveryComplete final : public Invariant {
   struct Promised {
     std::uint64_t store = 0;
     std::uint64_t hints_durable = 0;
-    std::map<std::uint64_t, std::pair<NodeId, RequestId>> hints;
-    std::map<GroupId, fact::VoteGranted> votes;
+    TreeMap<std::uint64_t, std::pair<NodeId, RequestId>> hints;
+    TreeMap<GroupId, fact::VoteGranted> votes;
     MonotonicTime store_read{};
     MonotonicTime hints_read{};
-    std::map<GroupId, MonotonicTime> logs_read;
+    TreeMap<GroupId, MonotonicTime> logs_read;
   };
 
   void fail(const FactEvent& event, const char* code, const std::string& how,
@@ -107,7 +108,7 @@ class RecoveryComplete final : public Invariant {
   }
 
   void check(const FactEvent& event, const fact::HintsRecovered& found, Promised& disk) {
-    std::erase_if(disk.hints, [&](const auto& each) {
+    algo::erase_if(disk.hints, [&](const auto& each) {
       count_judgement();
       if (std::ranges::binary_search(found.seqs, each.first)) return false;
       if (each.first <= disk.hints_durable)
@@ -128,7 +129,7 @@ class RecoveryComplete final : public Invariant {
     disk.votes.erase(found.group);
   }
 
-  std::map<NodeId, Promised> disks_;
+  TreeMap<NodeId, Promised> disks_;
   const Excuse* excuse_ = nullptr;  // for the files that are being checked
 };
 

@@ -1,8 +1,8 @@
 // Checks that a completed repair has transferred everything that its source had.
-#include <map>
 #include <optional>
 #include <tuple>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 
@@ -23,7 +23,7 @@ class RepairsComplete final : public Invariant {
       return;
     }
     if (const auto* started = std::get_if<fact::RepairStarted>(&event.fact)) {
-      std::map<NodeId, Mark>& marks = began_[{self, started->partition}];
+      TreeMap<NodeId, Mark>& marks = began_[{self, started->partition}];
       const auto mark = [&](NodeId id) {
         marks[id] = {world.node(id).starts, world.node(id).durable_seq, event.at};
       };
@@ -85,7 +85,7 @@ class RepairsComplete final : public Invariant {
   }
 
   void check(const FactEvent& event, PartitionId partition, Flow flow, const World& world) {
-    std::map<NodeId, Mark>& marks = began_[{event.source.node, partition}];
+    TreeMap<NodeId, Mark>& marks = began_[{event.source.node, partition}];
     for (const NodeId id : {flow.from, flow.to}) {
       if (!world.node(id).up || world.node(id).starts != marks[id].starts) return;
     }
@@ -119,10 +119,10 @@ class RepairsComplete final : public Invariant {
     }
   }
 
-  std::map<std::pair<NodeId, PartitionId>, std::map<NodeId, Mark>> began_;
+  TreeMap<std::pair<NodeId, PartitionId>, TreeMap<NodeId, Mark>> began_;
   // By node, sequence number and write. Each try of a write can have another version, and a node
   // that loses data uses sequence numbers again.
-  std::map<std::tuple<NodeId, std::uint64_t, RequestId>, Version> versions_;
+  TreeMap<std::tuple<NodeId, std::uint64_t, RequestId>, Version> versions_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RepairsComplete>(

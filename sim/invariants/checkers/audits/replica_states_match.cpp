@@ -1,7 +1,7 @@
 // Checks that replicas at the same log position have the same state.
-#include <map>
 #include <tuple>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/raft_shadow.hpp"
@@ -70,7 +70,7 @@ class ReplicaStatesMatch final : public Invariant {
     std::uint64_t records = 0;
   };
 
-  std::map<std::tuple<Of, std::uint32_t, std::uint64_t, std::uint64_t>, Seen> first_;
+  TreeMap<std::tuple<Of, std::uint32_t, std::uint64_t, std::uint64_t>, Seen> first_;
   bool has_ended_ = false;
 };
 

@@ -1,4 +1,4 @@
-#include <algorithm>
+#include "model/algo.hpp"
 #include "sim/invariants/answers.hpp"
 #include "sim/invariants/evidence.hpp"
 
@@ -21,7 +21,7 @@ class AnswersNameTheirWrites final : public Invariant {
     Evidence evidence;
     evidence.add_observed(read, world);
     for (const RequestId id : answer->observed) {
-      if (std::ranges::count(read.observed, id) == 0) evidence.add(*world.find_write(id));
+      if (algo::count(read.observed, id) == 0) evidence.add(*world.find_write(id));
     }
     evidence.add(read);
     const std::string found =

@@ -1,6 +1,6 @@
-#include <map>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/evidence.hpp"
 
@@ -58,8 +58,8 @@ class LastReadsAnswered final : public Invariant {
   [[nodiscard]] std::string why_vacuous() const override { return "nothing was read"; }
 
  private:
-  std::map<Key, Operation> last_;
-  std::map<RequestId, std::string> rejected_;  // the client's reasons
+  TreeMap<Key, Operation> last_;
+  TreeMap<RequestId, std::string> rejected_;  // the client's reasons
 };
 
 [[maybe_unused]] const bool registered = register_invariant<LastReadsAnswered>(

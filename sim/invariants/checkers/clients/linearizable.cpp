@@ -1,7 +1,7 @@
-#include <algorithm>
-#include <map>
 #include <optional>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/history/linearizability/registers.hpp"
 #include "sim/history/linearizability/search.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -28,12 +28,12 @@ class Linearizable final : public Invariant {
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
     const auto is_of_probe = [](const Observed& each) { return is_probe(each.operation); };
-    std::erase_if(keys_, [&](const auto& each) {
-      return is_only_probed(each.first) && std::ranges::all_of(each.second.operations, is_of_probe);
+    algo::erase_if(keys_, [&](const auto& each) {
+      return is_only_probed(each.first) && algo::all_of(each.second.operations, is_of_probe);
     });
     for (auto& [key, history] : keys_) {
       // A change that was refused has no effect, ever.
-      std::erase_if(history.operations, [this](const Observed& each) {
+      algo::erase_if(history.operations, [this](const Observed& each) {
         const Operation& operation = each.operation;
         const bool is_refused =
             changes_key(operation.kind) && operation.result == ResultKind::unavailable;
@@ -42,8 +42,8 @@ class Linearizable final : public Invariant {
       });
       if (history.answers == 0 || !history.is_register) continue;
       // What reads before it writes was told of later than it began.
-      std::stable_sort(history.operations.begin(), history.operations.end(),
-                       [](const Observed& a, const Observed& b) { return a.invoked < b.invoked; });
+      algo::stable_sort(history.operations,
+                        [](const Observed& a, const Observed& b) { return a.invoked < b.invoked; });
       check(key, history, world, {at, event});
     }
   }
@@ -247,9 +247,9 @@ class Linearizable final : public Invariant {
 
   SearchLimits limits_;
   Params params_;
-  std::map<Key, KeyOperations> keys_;
-  std::map<RequestId, std::size_t> places_;  // in its key's operations
-  std::map<RequestId, Operation> refused_;   // changes
+  TreeMap<Key, KeyOperations> keys_;
+  TreeMap<RequestId, std::size_t> places_;  // in its key's operations
+  TreeMap<RequestId, Operation> refused_;   // changes
 };
 
 [[maybe_unused]] const bool registered = register_invariant<Linearizable>(

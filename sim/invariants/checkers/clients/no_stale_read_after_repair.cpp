@@ -1,8 +1,9 @@
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 #include "sim/invariants/world/catch_up_targets.hpp"
@@ -43,8 +44,8 @@ class NoStaleReadAfterRepair final : public Invariant {
     } else if (const auto* applied = std::get_if<fact::MapApplied>(&event.fact)) {
       // Who does not own a partition is free to forget it.
       if (applied->map == nullptr) return;
-      std::erase_if(claims_[node],
-                    [&](const auto& each) { return !applied->map->owns(node, each.first); });
+      algo::erase_if(claims_[node],
+                     [&](const auto& each) { return !applied->map->owns(node, each.first); });
     } else if (const auto* returned = std::get_if<fact::OperationReturned>(&event.fact)) {
       judge(event, returned->operation, world);
     } else if (const auto* tested = std::get_if<fact::RepairClaimTested>(&event.fact)) {
@@ -211,11 +212,11 @@ class NoStaleReadAfterRepair final : public Invariant {
   }
 
   bool has_partitions_ = true;
-  std::map<NodeId, std::map<PartitionId, std::vector<Claim>>> claims_;
-  std::map<NodeId, std::map<PartitionId, MonotonicTime>> started_;  // repairs under way
-  std::map<NodeId, MonotonicTime> stopped_;
+  TreeMap<NodeId, TreeMap<PartitionId, std::vector<Claim>>> claims_;
+  TreeMap<NodeId, TreeMap<PartitionId, MonotonicTime>> started_;  // repairs under way
+  TreeMap<NodeId, MonotonicTime> stopped_;
   CatchUpTargets targets_;
-  std::map<std::pair<NodeId, PartitionId>, MonotonicTime> fenced_;  // until when
+  TreeMap<std::pair<NodeId, PartitionId>, MonotonicTime> fenced_;  // until when
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoStaleReadAfterRepair>(

@@ -1,8 +1,8 @@
 // Maelstrom's `stats` and `availability` checkers (src/maelstrom/core.clj and checker.clj).
-#include <map>
 #include <optional>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/history/transport.hpp"
 #include "sim/history/workload.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -40,7 +40,7 @@ class Registers {
     std::uint64_t open = 0;                 // changes; one that timed out stays open
     RequestId alone{};                      // the open change, if it overlaps no other
   };
-  std::map<history::Datum, Register> registers_;
+  TreeMap<history::Datum, Register> registers_;
 };
 
 class OperationsSucceed final : public Invariant {
@@ -136,7 +136,7 @@ class OperationsSucceed final : public Invariant {
 
   const Share availability_;
   Registers registers_;
-  std::map<std::string, Tally> types_;
+  TreeMap<std::string, Tally> types_;
   Tally all_;
 };
 

@@ -1,10 +1,10 @@
 // Reads from a partition's primary are fresh, except in the cases that its settings allow.
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/world/repeated_writes.hpp"
 
@@ -83,8 +83,7 @@ class PrimaryReadsFresh final : public Invariant {
     const auto own = std::ranges::find(all.rbegin(), all.rend(), server, &Tenure::node);
     if (own == all.rend()) return Finding{.says = "was never primary", .code = "not-primary"};
     // If it was appointed again during the read, it may have answered before that.
-    if (own->began > invoked && std::ranges::count(all, server, &Tenure::node) > 1)
-      return std::nullopt;
+    if (own->began > invoked && algo::count(all, server, &Tenure::node) > 1) return std::nullopt;
     if (!read.observed.empty() && repeated_.contains(read.observed.front())) {
       return Finding{.says = "had applied an acknowledged write again",
                      .code = "after-failover",
@@ -94,7 +93,7 @@ class PrimaryReadsFresh final : public Invariant {
       return Finding{.says = "had acknowledged it as primary of the same epoch",
                      .code = "own-write"};
     }
-    const auto successor = std::ranges::find_if(
+    const auto successor = algo::find_if(
         all, [&](const Tenure& each) { return each.epoch > own->epoch && each.began < invoked; });
     if (successor == all.end()) {
       return Finding{.says = "was the newest primary",
@@ -118,16 +117,16 @@ class PrimaryReadsFresh final : public Invariant {
   [[nodiscard]] bool is_lease_over(const Operation& read, const World& world) const {
     const Duration lease = aftermath().lease;
     if (lease == Duration::zero() || read.invoked <= steady_since_ + 2 * lease) return false;
-    return std::ranges::none_of(world.nodes(), [&](const auto& each) {
+    return algo::none_of(world.nodes(), [&](const auto& each) {
       return each.second.leader &&
              (each.first == read.served_by || !aftermath().is_cut(each.first, read.served_by));
     });
   }
 
-  std::map<PartitionId, std::vector<Tenure>> tenures_;
-  std::map<NodeId, std::uint64_t> last_applied_;  // World::order
-  MonotonicTime steady_since_{};                  // of the network and of the cluster's leaders
-  std::set<std::string> delaying_;                // the labels of such faults, while they last
+  TreeMap<PartitionId, std::vector<Tenure>> tenures_;
+  TreeMap<NodeId, std::uint64_t> last_applied_;  // World::order
+  MonotonicTime steady_since_{};                 // of the network and of the cluster's leaders
+  TreeSet<std::string> delaying_;                // the labels of such faults, while they last
   MonotonicTime delayed_until_{};
   RepeatedWrites repeated_;
 };

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/invariants/session_judges.hpp"
 
 namespace rejoin::sim::invariants::writes_follow_reads {
@@ -10,14 +10,14 @@ class WritesFollowReads final : public SessionOrder {
   bool in_order(const SessionShadow& sessions, const World& world, const Operation& earlier,
                 const Operation& later) const override {
     const std::vector<SessionVersion>& seen = sessions.seen_before(later.id);
-    return std::any_of(seen.begin(), seen.end(), [&](const SessionVersion& each) {
+    return algo::any_of(seen, [&](const SessionVersion& each) {
       return each.version == earlier.id || world.older(earlier.id, each.version);
     });
   }
   std::string how() const override { return "had seen"; }
   bool is_indirect(const SessionShadow& sessions, RequestId earlier,
                    RequestId later) const override {
-    return std::ranges::count(sessions.seen_before(later), earlier, &SessionVersion::version) == 0;
+    return algo::count(sessions.seen_before(later), earlier, &SessionVersion::version) == 0;
   }
   std::string why_vacuous() const override {
     return "no store or read compared a write with a version that its session had read earlier";

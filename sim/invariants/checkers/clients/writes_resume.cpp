@@ -1,15 +1,15 @@
 // Checks that a cluster takes writes again after its faults, and that it then survives another
 // outage. Unlike healthy-cluster-serves and majority-serves, these checks let every node but one
 // refuse writes, as the followers of many stores do.
-#include <algorithm>
-#include <map>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "model/schedule.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/machines.hpp"
@@ -50,7 +50,7 @@ class LateWrites : public Invariant {
     bool is_whole = false;
     bool has_success = false;
     std::vector<NodeId> obliged{};
-    std::map<NodeId, unsigned> failures{};
+    TreeMap<NodeId, unsigned> failures{};
     Operation last_write{};
     FactTime last_time{};
   };
@@ -75,7 +75,7 @@ class LateWrites : public Invariant {
              (role == nullptr || !role->system.deployment.is_one_shot);
     };
     return !(aftermath().has_faults && aftermath().has_faults()) &&
-           std::ranges::none_of(world.nodes(), is_down);
+           algo::none_of(world.nodes(), is_down);
   }
 
   void note(const Operation& write, const FactEvent& event, const World& world) {
@@ -95,7 +95,7 @@ class LateWrites : public Invariant {
   void check_period(const World& world) {
     constexpr unsigned kTriesMin = 2;  // The first write may only wake a node up.
     std::vector<NodeId> servers = period_.obliged;
-    std::erase_if(servers, [this](NodeId node) {
+    algo::erase_if(servers, [this](NodeId node) {
       return is_client_machine(node) || (role_at(node) != nullptr && !role_at(node)->serves);
     });
     if (period_.has_success || servers.empty()) return;

@@ -1,6 +1,6 @@
-#include <map>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/health_views.hpp"
 
@@ -64,7 +64,7 @@ class DepartedStayDeparted final : public Invariant {
 
   HealthViews views_;
   // By observer and member: the last incarnation whose removal this process applied, and when.
-  std::map<NodeId, std::map<NodeId, std::pair<Incarnation, MonotonicTime>>> removed_;
+  TreeMap<NodeId, TreeMap<NodeId, std::pair<Incarnation, MonotonicTime>>> removed_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<DepartedStayDeparted>(

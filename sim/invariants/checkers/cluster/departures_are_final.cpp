@@ -1,9 +1,8 @@
 // Follows each node's disks, to see whether one that has departed becomes a member again.
 #include <algorithm>
-#include <map>
-#include <set>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::departures_are_final {
@@ -44,9 +43,9 @@ class DeparturesAreFinal final : public Invariant {
   struct Node {
     Disk disk = 0;
     Disk newest_disk = 0;
-    std::map<std::string, Disk> backups{};
-    std::map<Incarnation, Disk> disk_of{};
-    std::map<Disk, MonotonicTime> departed{};
+    TreeMap<std::string, Disk> backups{};
+    TreeMap<Incarnation, Disk> disk_of{};
+    TreeMap<Disk, MonotonicTime> departed{};
     Incarnation last_removed{};
     Incarnation last_added{};
   };
@@ -100,8 +99,8 @@ class DeparturesAreFinal final : public Invariant {
             .excuse = is_forgotten ? &excuse::kOperator : nullptr});
   }
 
-  std::map<NodeId, Node> nodes_;
-  std::set<NodeId> rolled_back_;
+  TreeMap<NodeId, Node> nodes_;
+  TreeSet<NodeId> rolled_back_;
   bool has_new_cluster_ = false;
 };
 

@@ -1,6 +1,6 @@
 #include <algorithm>
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::membership_agrees {
@@ -81,7 +81,7 @@ class MembershipAgrees final : public Invariant {
     return items.empty() ? "nobody" : list_text(items);
   }
 
-  std::map<NodeId, Applied> applied_;  // by this life of the node
+  TreeMap<NodeId, Applied> applied_;  // by this life of the node
   Commons lists_;
 };
 

@@ -1,5 +1,5 @@
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::no_duplicate_nodes {
@@ -19,8 +19,8 @@ class NoDuplicateNodes final : public Invariant {
     const auto& applied = std::get<fact::MembersApplied>(event.fact);
     if (applied.members == last_) return;  // every node applies it
     last_ = applied.members;
-    std::map<NodeId, Address> nodes;
-    std::map<Address, NodeId> addresses;
+    TreeMap<NodeId, Address> nodes;
+    TreeMap<Address, NodeId> addresses;
     for (const fact::MemberInfo& member : applied.members) {
       const auto [node, node_is_new] = nodes.try_emplace(member.node, member.address);
       const auto [address, address_is_new] = addresses.try_emplace(member.address, member.node);

@@ -1,8 +1,8 @@
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::no_false_eviction {
@@ -88,10 +88,10 @@ class NoFalseEviction final : public Invariant {
 
   // By a fault of its own, or by faults on its links to half of the other running members.
   [[nodiscard]] bool was_impaired(NodeId node, MonotonicTime since, const World& world) const {
-    std::set<NodeId> peers;
+    TreeSet<NodeId> peers;
     for (const Fault& each : faults_) {
       if (each.until < since) continue;
-      const bool is_named = std::ranges::count(each.fact.nodes, node) != 0;
+      const bool is_named = algo::count(each.fact.nodes, node) != 0;
       if (!each.fact.peers) {
         if (is_named) return true;
         peers.insert(each.fact.nodes.begin(), each.fact.nodes.end());
@@ -99,7 +99,7 @@ class NoFalseEviction final : public Invariant {
       }
       const std::vector<NodeId>& others = *each.fact.peers;
       if (is_named) peers.insert(others.begin(), others.end());
-      if (std::ranges::count(others, node) != 0)
+      if (algo::count(others, node) != 0)
         peers.insert(each.fact.nodes.begin(), each.fact.nodes.end());
     }
     std::size_t others = 0;
@@ -114,9 +114,9 @@ class NoFalseEviction final : public Invariant {
 
   Duration grace_;
   std::vector<Fault> faults_;
-  std::map<LogIndex, MonotonicTime> proposed_;      // changes of the configuration
-  std::set<std::pair<NodeId, Incarnation>> wiped_;  // or sent away by an operator
-  std::set<std::pair<NodeId, Incarnation>> seen_;   // removals
+  TreeMap<LogIndex, MonotonicTime> proposed_;      // changes of the configuration
+  TreeSet<std::pair<NodeId, Incarnation>> wiped_;  // or sent away by an operator
+  TreeSet<std::pair<NodeId, Incarnation>> seen_;   // removals
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoFalseEviction>(

@@ -1,7 +1,8 @@
 #include <algorithm>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/world/stopped_followers.hpp"
 
@@ -88,7 +89,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
   [[nodiscard]] std::size_t members_with_data(const World& world) const {
     std::size_t members = world.members().size();
     // A member that is on its way out has been given no partitions on purpose.
-    std::set<NodeId> empty = leaving_;
+    TreeSet<NodeId> empty = leaving_;
     empty.insert(aftermath().without_data.begin(), aftermath().without_data.end());
     for (const NodeId node : empty) members -= world.node(node).member ? 1U : 0U;
     return members;
@@ -110,21 +111,21 @@ class NoUnderReplicatedPartitions final : public Invariant {
     const auto is_dead = [&world](const auto& member) { return !world.node(member.node).up; };
     const bool has_stages =
         !world.map().changed.empty() || world.has_primaries() || aftermath().stages_moves;
-    if (has_stages && std::ranges::any_of(world.members(), is_dead) &&
+    if (has_stages && algo::any_of(world.members(), is_dead) &&
         member_owners(world, partition).size() < world.copies_wanted())
       return true;
     // A primary that waits for a majority keeps dead replicas in its set, and needs them to change
     // it.
     const fact::InSyncChanged* const set = world.leadership_of(partition);
     if (set != nullptr && !set->in_sync.empty() &&
-        2 * std::ranges::count_if(set->in_sync, is_out) >= std::ssize(set->in_sync))
+        2 * algo::count_if(set->in_sync, is_out) >= std::ssize(set->in_sync))
       return true;
     // A Raft group needs its voters, even one that the map has given up.
     const Voters* const voters = world.logs().voters_of(partition);
     if (voters != nullptr &&
         !voters->has_majority([&](NodeId id) { return !id.is_none() && !is_out(id); }))
       return true;
-    auto out = std::ranges::count_if(world.map().owners_of(partition), is_out);
+    auto out = algo::count_if(world.map().owners_of(partition), is_out);
     // Without a leader, writes still need a quorum of the owners from before the move.
     const Move* const move = world.map().move_of(partition);
     if (move != nullptr && move->is_switched && !move->from.is_none() && !world.has_primaries())
@@ -138,7 +139,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
     const NodeId leader = world.leader();
     if (leader.is_none()) return "there was no leader at the end to move partitions";
     const auto& members = world.members();
-    const auto within_reach = std::ranges::count_if(
+    const auto within_reach = algo::count_if(
         members, [&](const auto& m) { return world.node(m.node).up && can_talk(leader, m.node); });
     if (static_cast<std::size_t>(within_reach) * 2 <= members.size()) {
       return "the leader could not reach a majority of the members after all faults had ended";
@@ -193,7 +194,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
   MonotonicTime changed_{};
   std::string lacked_ = "the run did not finish";
   StoppedFollowers stopped_;
-  std::set<NodeId> leaving_;
+  TreeSet<NodeId> leaving_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoUnderReplicatedPartitions>(

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::one_cluster {
@@ -21,7 +21,7 @@ class OneCluster final : public Invariant {
     const Service now{world.clusters().of(operation.served_by), operation.served_by, event.at};
     if (now.cluster.is_none()) return;
     count_judgement();
-    const auto own = std::ranges::find(first_, now.cluster, &Service::cluster);
+    const auto own = algo::find(first_, now.cluster, &Service::cluster);
     if (own == first_.end()) return first_.push_back(now);
     // A cluster that began to serve later is a successor, unless this one has gone on serving.
     const auto other = own + 1;
@@ -47,7 +47,7 @@ class OneCluster final : public Invariant {
       if (!entry.second.up) continue;
       count_judgement();
       const auto is_peer = [&](NodeId other) { return clusters.of(other) == clusters.of(node); };
-      if (clusters.leads(node) && std::ranges::none_of(leaders, is_peer)) leaders.push_back(node);
+      if (clusters.leads(node) && algo::none_of(leaders, is_peer)) leaders.push_back(node);
     }
     if (leaders.size() < 2) return;
     Evidence evidence = births(leaders, world);

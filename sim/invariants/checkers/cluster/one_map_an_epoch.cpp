@@ -1,7 +1,7 @@
 #include <algorithm>
-#include <map>
 #include <memory>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::one_map_an_epoch {
@@ -142,8 +142,8 @@ class OneMapAnEpoch final : public Invariant {
   }
 
   std::uint32_t successions_ = 0;
-  std::map<Epoch, Seen> maps_;
-  std::map<NodeId, Current> current_;
+  TreeMap<Epoch, Seen> maps_;
+  TreeMap<NodeId, Current> current_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<OneMapAnEpoch>(

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::rebalance_finishes {
@@ -34,7 +34,7 @@ class RebalanceFinishes final : public Invariant {
     if (!has_moved_) return;
     if (moves.empty()) return count_judgement();
     if (at - changed_ < timeout_) return;
-    const auto stuck = std::ranges::find_if(
+    const auto stuck = algo::find_if(
         moves, [&](const Move& move) { return could_proceed(world, move.partition); });
     if (stuck == moves.end()) return;
     count_judgement();
@@ -59,7 +59,7 @@ class RebalanceFinishes final : public Invariant {
  private:
   [[nodiscard]] bool could_proceed(const World& world, PartitionId partition) const {
     const NodeId leader = world.leader();
-    return !leader.is_none() && std::ranges::all_of(world.nodes(), [&](const auto& each) {
+    return !leader.is_none() && algo::all_of(world.nodes(), [&](const auto& each) {
       const auto& [id, node] = each;
       return !world.map().takes_writes(id, partition) || (node.up && can_talk(leader, id));
     });

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/replica_reads.hpp"
 
@@ -51,7 +51,7 @@ class AcknowledgedWritesSurvive final : public ReplicaInvariant {
     if (!loss.hidden_by.is_none()) evidence.add(*world.find_write(loss.hidden_by));
     for (const auto& [node, shadow] : world.nodes()) {
       const ShadowRecord* record = world.stored(node, lost.key);
-      const bool owner = std::find(owners.begin(), owners.end(), node) != owners.end();
+      const bool owner = algo::find(owners, node) != owners.end();
       if (record == nullptr && !owner) continue;
       std::string what = "stores " + held_text(record, world) + " for " + lost.key;
       if (record != nullptr && record->seq > shadow.durable_seq) what += ", not durably";

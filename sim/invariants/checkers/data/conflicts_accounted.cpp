@@ -1,9 +1,8 @@
-#include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::conflicts_accounted {
@@ -35,7 +34,7 @@ class ConflictsAccounted final : public AcknowledgedKeys {
     const auto holds = [held](RequestId id) {
       return held != nullptr && held->any_origin([id](RequestId origin) { return origin == id; });
     };
-    std::erase_if(told->second, [&](const fact::ConflictLost& conflict) {
+    algo::erase_if(told->second, [&](const fact::ConflictLost& conflict) {
       const bool both =
           conflict.lost != conflict.kept && holds(conflict.lost) && holds(conflict.kept);
       if (both && !world.seen_by(conflict.kept, conflict.lost)) lost_[key].insert(conflict.lost);
@@ -87,7 +86,7 @@ class ConflictsAccounted final : public AcknowledgedKeys {
     const auto lost = lost_.find(key);
     if (lost != lost_.end()) {
       // What a counted one had replaced went with it.
-      const bool counted = std::ranges::any_of(
+      const bool counted = algo::any_of(
           lost->second, [&](RequestId id) { return id == write.id || world.older(write.id, id); });
       if (counted) return true;
     }
@@ -95,7 +94,7 @@ class ConflictsAccounted final : public AcknowledgedKeys {
     const auto replaces = [&](RequestId id) {
       return world.has_primaries() ? !world.older(id, write.id) : world.older(write.id, id);
     };
-    const bool deleted_since = std::ranges::any_of(
+    const bool deleted_since = algo::any_of(
         history.deletes, [&](std::size_t d) { return replaces(history.writes[d].id); });
     bool replaced_everywhere = true;
     for (const NodeId owner : owners) {
@@ -111,8 +110,8 @@ class ConflictsAccounted final : public AcknowledgedKeys {
     return replaced_everywhere;
   }
 
-  std::map<std::pair<NodeId, Key>, std::vector<fact::ConflictLost>> told_;  // not confirmed
-  std::map<Key, std::set<RequestId>> lost_;
+  TreeMap<std::pair<NodeId, Key>, std::vector<fact::ConflictLost>> told_;  // not confirmed
+  TreeMap<Key, TreeSet<RequestId>> lost_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<ConflictsAccounted>(

@@ -1,3 +1,4 @@
+#include "model/algo.hpp"
 #include "sim/invariants/key_invariants.hpp"
 #include "sim/invariants/world/synced.hpp"
 
@@ -26,8 +27,8 @@ class DurableCopies final : public AcknowledgedKeys {
       return aftermath().syncs_late && at < aftermath().sync_deadline(world.node(owner)) &&
              held != nullptr && world.missed_write(key, held->origins(), kForever) == nullptr;
     };
-    const bool is_early = std::ranges::all_of(without, will_sync);
-    if (!is_early) std::erase_if(without, will_sync);
+    const bool is_early = algo::all_of(without, will_sync);
+    if (!is_early) algo::erase_if(without, will_sync);
     const std::vector<const Operation*> newest = world.newest_acknowledged(key, kForever);
     Evidence evidence;
     for (const Operation* write : newest) evidence.add(*write);

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/world/synced.hpp"
 
@@ -71,11 +71,11 @@ class LastCopySurvives final : public Invariant {
   // no delete may explain that.
   static bool is_last(const World& world, const Key& key, NodeId node, const Operation& write) {
     const KeyHistory& history = world.keys().at(key);
-    const bool deleted =
-        std::any_of(history.deletes.begin(), history.deletes.end(),
-                    [&](std::size_t d) { return !world.older(history.writes[d].id, write.id); });
+    const bool deleted = algo::any_of(history.deletes, [&](std::size_t d) {
+      return !world.older(history.writes[d].id, write.id);
+    });
     if (deleted) return false;
-    return std::none_of(world.nodes().begin(), world.nodes().end(), [&](const auto& each) {
+    return algo::none_of(world.nodes(), [&](const auto& each) {
       const ShadowRecord* held = world.stored(each.first, key);
       if (each.first == node || held == nullptr) return false;
       return holds_durably(each.second, *held, [&](const ShadowRecord& copy) {

@@ -1,7 +1,6 @@
-#include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::merge_never_regresses {
@@ -24,7 +23,7 @@ class MergeNeverRegresses final : public Invariant {
     if (!written.stored || !world.older(written.origin, *written.replaced)) return;
     // Of several versions that the store has now, the first may have been there before.
     const auto is_older = [&](RequestId held) { return world.older(held, *written.replaced); };
-    if (!std::all_of(written.others.begin(), written.others.end(), is_older)) return;
+    if (!algo::all_of(written.others, is_older)) return;
     if (!is_new(node, written.key)) return;
     const Operation& newer = *world.find_write(*written.replaced);
     const Operation& older = *world.find_write(written.origin);
@@ -35,7 +34,7 @@ class MergeNeverRegresses final : public Invariant {
       return remove == newer.id || world.older(newer.id, remove);
     };
     const bool is_resurrected =
-        written.actors != 0 && std::ranges::any_of(forgotten_[written.key], deletes_it);
+        written.actors != 0 && algo::any_of(forgotten_[written.key], deletes_it);
     const std::string cause = write_cause_text(written);
     Evidence evidence;
     evidence.add(older)
@@ -61,7 +60,7 @@ class MergeNeverRegresses final : public Invariant {
   }
 
  private:
-  std::map<Key, std::set<RequestId>> forgotten_;  // deletes whose tombstone some node has dropped
+  TreeMap<Key, TreeSet<RequestId>> forgotten_;  // deletes whose tombstone some node has dropped
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MergeNeverRegresses>(

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/schedule.hpp"
 #include "sim/invariants/deletes.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -62,9 +62,9 @@ class NoResurrection final : public Invariant {
     for (const Operation* newest : world.newest_acknowledged_before(read)) {
       if (newest->kind != OperationKind::remove) continue;
       judged = true;
-      const bool rose = read.result == ResultKind::value && !read.observed.empty() &&
-                        std::all_of(read.observed.begin(), read.observed.end(),
-                                    [&](RequestId id) { return world.older(id, newest->id); });
+      const bool rose =
+          read.result == ResultKind::value && !read.observed.empty() &&
+          algo::all_of(read.observed, [&](RequestId id) { return world.older(id, newest->id); });
       if (rose && !lags_behind_delete(world, read, *newest)) deleted = newest;
     }
     if (judged) count_judgement();

@@ -1,8 +1,8 @@
-#include <algorithm>
-#include <map>
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::owner_change_synced {
@@ -86,10 +86,10 @@ class OwnerChangeSynced final : public Invariant {
     bool follows = false;       // it has caught up with a leader, which comes before it is an owner
     std::uint64_t reasons = 0;  // to repair it
     MonotonicTime last_reason{};
-    std::string mechanism;                        // of the repair under way, or the last
-    std::uint64_t started_after = 0;              // how many reasons there were when it began
-    MonotonicTime started{};                      // when it was seen to
-    std::map<std::string, std::uint64_t> served;  // by mechanism, reasons until its last repair
+    std::string mechanism;                       // of the repair under way, or the last
+    std::uint64_t started_after = 0;             // how many reasons there were when it began
+    MonotonicTime started{};                     // when it was seen to
+    TreeMap<std::string, std::uint64_t> served;  // by mechanism, reasons until its last repair
   };
   struct Node {
     std::shared_ptr<const PartitionMap> map;
@@ -124,8 +124,8 @@ class OwnerChangeSynced final : public Invariant {
   }
 
   void apply(const FactEvent& event, NodeId node, const std::vector<fact::MemberInfo>& members) {
-    const auto own = std::find_if(members.begin(), members.end(),
-                                  [node](const fact::MemberInfo& m) { return m.node == node; });
+    const auto own =
+        algo::find_if(members, [node](const fact::MemberInfo& m) { return m.node == node; });
     std::optional<Incarnation> now;
     if (own != members.end()) now = own->incarnation;
     if (std::exchange(nodes_[node].incarnation, now) != now) come_back(event, node);
@@ -171,9 +171,9 @@ class OwnerChangeSynced final : public Invariant {
                           .take()});
   }
 
-  std::map<NodeId, Node> nodes_;
+  TreeMap<NodeId, Node> nodes_;
   Epoch founding_;  // of the first map of all
-  std::map<std::pair<NodeId, PartitionId>, Holding> holdings_;
+  TreeMap<std::pair<NodeId, PartitionId>, Holding> holdings_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<OwnerChangeSynced>(

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::rebalance_keeps_copies {
@@ -60,8 +60,7 @@ class RebalanceKeepsCopies final : public Invariant {
     if (lacking + promised <= world.copies_wanted() || lacking <= owners.before.size() - had.size())
       return;
     // Nobody could have copied it from a removed node.
-    if (std::ranges::none_of(had, [&world](NodeId node) { return world.node(node).member; }))
-      return;
+    if (algo::none_of(had, [&world](NodeId node) { return world.node(node).member; })) return;
     if (!is_new({}, write.key)) return;
     const std::string epoch =
         std::to_string(std::get<fact::MapApplied>(event.fact).map->epoch.value);
@@ -97,8 +96,7 @@ class RebalanceKeepsCopies final : public Invariant {
     const auto has_lost_it = [&](NodeId node) {
       return world.node(node).starts > 1 && world.ledger().lost_data_since(node, write.invoked);
     };
-    if (std::ranges::any_of(owners.before, has_lost_it) ||
-        std::ranges::any_of(owners.after, has_lost_it))
+    if (algo::any_of(owners.before, has_lost_it) || algo::any_of(owners.after, has_lost_it))
       return &excuse::kDataLost;
     // A node may have forgotten a key that it saw deleted.
     const bool may_be_deleted = write.kind == OperationKind::write &&

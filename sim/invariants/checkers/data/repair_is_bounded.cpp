@@ -1,8 +1,8 @@
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/checkers/data/repair_is_bounded/waste.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
@@ -53,7 +53,7 @@ class RepairIsBounded final : public Invariant {
       stored.last = event.at;
     } else {
       if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(event.fact)) {
-        std::erase_if(under_way_, [&](const auto& each) { return each.first.first == node; });
+        algo::erase_if(under_way_, [&](const auto& each) { return each.first.first == node; });
       }
       if (!is_read(event.fact)) disturb(event.at);
     }
@@ -161,7 +161,7 @@ class RepairIsBounded final : public Invariant {
 
   // There are only so many versions: repairs that change something for ever store one again.
   void judge(const World& world, MonotonicTime at, std::uint64_t event, const Place& where,
-             const std::map<RequestId, Stored>& versions) {
+             const TreeMap<RequestId, Stored>& versions) {
     const auto& [node, key] = where;
     for (const auto& [version, stored] : versions) {
       if (stored.times <= rounds_ || !is_new(node, key)) continue;
@@ -196,9 +196,9 @@ class RepairIsBounded final : public Invariant {
   std::optional<Waste> waste_;
   std::uint64_t repairs_ = 0;
   MonotonicTime disturbed_{};  // by anything but reads and repairs, last
-  std::map<std::pair<NodeId, PartitionId>, MonotonicTime> under_way_;  // since when
-  std::map<Place, std::map<RequestId, Stored>> stored_;                // by repairs, since then
-  std::map<std::pair<NodeId, PartitionId>, Moved> moved_;              // since then
+  TreeMap<std::pair<NodeId, PartitionId>, MonotonicTime> under_way_;  // since when
+  TreeMap<Place, TreeMap<RequestId, Stored>> stored_;                 // by repairs, since then
+  TreeMap<std::pair<NodeId, PartitionId>, Moved> moved_;              // since then
 };
 
 std::vector<ParamSpec> params() {

@@ -1,11 +1,12 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
-#include <map>
 #include <optional>
 #include <string_view>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/replica_reads.hpp"
 
@@ -39,7 +40,7 @@ struct Lost {
 };
 
 struct Found {
-  std::map<NodeId, Differences> by_node;
+  TreeMap<NodeId, Differences> by_node;
   std::vector<Lost> lost;
 };
 
@@ -54,7 +55,7 @@ class ReplicasConverge final : public ReplicaInvariant {
         acknowledged[history.partition.value].push_back(history.stored);
     }
     std::array<Found, 2> all;  // those that count, and those that are excused
-    std::map<NodeId, std::uint64_t> keys_judged;
+    TreeMap<NodeId, std::uint64_t> keys_judged;
     std::uint64_t keys_in_all = 0;
     for (std::uint32_t p = 0; p < world.partition_count(); ++p) {
       const std::vector<NodeId> owners = world.live_owners(PartitionId(p));
@@ -101,14 +102,14 @@ class ReplicasConverge final : public ReplicaInvariant {
       }
     }
     if (keys.size() == acknowledged) return keys;
-    std::ranges::stable_sort(keys, {}, &ShadowKey::key);
+    algo::stable_sort(keys, {}, &ShadowKey::key);
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
     return keys;
   }
 
   static bool all_hold_the_last_write(const World& world, const std::vector<NodeId>& owners,
                                       const ShadowKey& key) {
-    return key.history != nullptr && std::ranges::all_of(owners, [&](NodeId owner) {
+    return key.history != nullptr && algo::all_of(owners, [&](NodeId owner) {
              const ShadowRecord* const record = key.remembered_by(world.node(owner));
              return record != nullptr && !record->deleted && record->others.empty() &&
                     record->origin == key.history->writes.back().id;
@@ -126,11 +127,11 @@ class ReplicasConverge final : public ReplicaInvariant {
         held = record->origins();
         if (!record->deleted) copy.live = held;
         // Nor is it next to values that were written at the same time.
-        std::erase_if(copy.live, [&world](RequestId id) {
+        algo::erase_if(copy.live, [&world](RequestId id) {
           const Operation* const write = world.find_write(id);
           return write != nullptr && write->kind == OperationKind::remove;
         });
-        if (copy.live.size() > 1) std::stable_sort(copy.live.begin(), copy.live.end());
+        if (copy.live.size() > 1) algo::stable_sort(copy.live);
       }
       copy.has_value = !copy.live.empty();
       copy.missed = world.missed_write(key, held, kForever);
@@ -148,8 +149,8 @@ class ReplicasConverge final : public ReplicaInvariant {
       if (record != nullptr && record->origins().size() > 1) return true;  // These are siblings.
       if (record != nullptr) std::ranges::copy(record->origins(), std::back_inserter(held));
     }
-    return std::ranges::any_of(held, [&](RequestId a) {
-      return std::ranges::any_of(
+    return algo::any_of(held, [&](RequestId a) {
+      return algo::any_of(
           held, [&](RequestId b) { return a != b && !world.older(a, b) && !world.older(b, a); });
     });
   }
@@ -162,7 +163,7 @@ class ReplicasConverge final : public ReplicaInvariant {
     const OwnerCopy* const right = agreement.right;
     if (right == nullptr) {
       const bool agree =
-          std::ranges::count(copies, copies.front().live, &OwnerCopy::live) == std::ssize(copies);
+          algo::count(copies, copies.front().live, &OwnerCopy::live) == std::ssize(copies);
       const Subject subject{.write = copies.front().missed->id};
       const std::string premise = agree ? "acknowledged-writes-survive" : "";
       all[rule(subject, premise).excuse == nullptr ? 0 : 1].lost.push_back(
@@ -179,7 +180,7 @@ class ReplicasConverge final : public ReplicaInvariant {
       differences.add(copy);
       if (copy.missed == nullptr && hold_concurrent_writes(world, key, {copy.node, right->node}))
         ++differences.concurrent;
-      if (std::ranges::count(copies, copy.live, &OwnerCopy::live) > 1) differences.is_alone = false;
+      if (algo::count(copies, copy.live, &OwnerCopy::live) > 1) differences.is_alone = false;
       if (differences.examples.size() >= kExamplesMax) continue;
       Difference& example = differences.examples.emplace_back();
       example.key = key;
@@ -251,13 +252,13 @@ class ReplicasConverge final : public ReplicaInvariant {
     for (const Lost& each : lost) keys.push_back(each.key);
     Finding out;
     if (lost.size() == 1) out.key = lost.front().key;
-    const auto deletes = static_cast<std::size_t>(std::ranges::count_if(lost, [](const Lost& each) {
+    const auto deletes = static_cast<std::size_t>(algo::count_if(lost, [](const Lost& each) {
       return each.copies.front().missed->kind == OperationKind::remove;
     }));
     out.code = "lost-everywhere";
     out.fields =
         Details().add("keys", keys_judged).add("lost", lost.size()).add("deletes", deletes).take();
-    const auto differing = std::ranges::count(lost, "", &Lost::premise);
+    const auto differing = algo::count(lost, "", &Lost::premise);
     if (differing != 0) out.fields["differing"] = std::to_string(differing);
     const Lost& worst = *std::ranges::max_element(lost, {}, [this](const Lost& each) {
       return rule(each.subject, each.premise).is_guaranteed;
@@ -293,7 +294,7 @@ class ReplicasConverge final : public ReplicaInvariant {
 
   // `node-1 and node-2 hold "old", node-3 holds nothing`.
   static std::string held_instead(const World& world, const Lost& lost) {
-    std::map<std::vector<RequestId>, std::vector<NodeId>> holders;
+    TreeMap<std::vector<RequestId>, std::vector<NodeId>> holders;
     for (const OwnerCopy& copy : lost.copies) holders[copy.live].push_back(copy.node);
     return join(holders, ", ", [&world](const auto& each) {
       const auto& [live, nodes] = each;

@@ -1,7 +1,6 @@
-#include <map>
-#include <set>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::version_vectors_bounded {
@@ -59,8 +58,8 @@ class VersionVectorsBounded final : public Invariant {
                    .fields = Details().add("actors", written.actors).add("most", most).take()});
   }
 
-  std::map<NodeId, std::set<std::uint64_t>> lives_;
-  std::map<PartitionId, std::set<NodeId>> owners_;  // by any map that anyone applied
+  TreeMap<NodeId, TreeSet<std::uint64_t>> lives_;
+  TreeMap<PartitionId, TreeSet<NodeId>> owners_;  // by any map that anyone applied
 };
 
 [[maybe_unused]] const bool registered = register_invariant<VersionVectorsBounded>(

@@ -1,9 +1,9 @@
 // Checks that an outage leaves nothing behind in the failure detector that delays the next verdict.
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/text/amounts.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/health_views.hpp"
@@ -77,7 +77,7 @@ class DetectionStaysTimely final : public Invariant {
              aftermath().machines->calm_since(member.node, world.leader()) <= now;
     };
     return world.members().size() >= 3 && !world.leader().is_none() && changed_ + kRest <= now &&
-           !aftermath().has_faults() && std::ranges::all_of(world.members(), is_well);
+           !aftermath().has_faults() && algo::all_of(world.members(), is_well);
   }
 
   // A crash can come at any point of a round of checks, and may also need an election.

@@ -1,12 +1,12 @@
 // Checks that a healthy majority elects its leaders, and finds its silent members, within a bound.
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/health_views.hpp"
 #include "sim/invariants/machines.hpp"
@@ -117,10 +117,10 @@ class FailoverIsTimely final : public Invariant {
       const auto is_linked = [&](NodeId node) {
         return !aftermath().is_cut(primary, node) && !aftermath().is_cut(node, primary);
       };
-      const bool is_led = world.is_led(p) &&
-                          (is_healthy(primary) ||
-                           (world.logs().voters_of(p) != nullptr && !world.node(primary).member &&
-                            std::ranges::all_of(core.nodes, is_linked)));
+      const bool is_led =
+          world.is_led(p) && (is_healthy(primary) ||
+                              (world.logs().voters_of(p) != nullptr &&
+                               !world.node(primary).member && algo::all_of(core.nodes, is_linked)));
       if (is_led) {
         leaderless_.erase(p);
         continue;
@@ -137,9 +137,9 @@ class FailoverIsTimely final : public Invariant {
   MonotonicTime led_{};  // when the cluster was last seen with a leader
   MonotonicTime elected_{};
   MonotonicTime next_review_{};
-  std::map<PartitionId, std::pair<MonotonicTime, const Excuse*>> leaderless_;  // since when
+  TreeMap<PartitionId, std::pair<MonotonicTime, const Excuse*>> leaderless_;  // since when
   // Each is counted once.
-  std::set<std::tuple<MonotonicTime, NodeId, std::optional<PartitionId>>> excused_lacks_;
+  TreeSet<std::tuple<MonotonicTime, NodeId, std::optional<PartitionId>>> excused_lacks_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<FailoverIsTimely>(

@@ -1,10 +1,9 @@
 // Checks that a cluster without faults and writes comes to rest.
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <tuple>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
 #include "sim/invariants/raft_shadow.hpp"
@@ -97,7 +96,7 @@ class IdleClusterIsQuiet final : public Invariant {
       return repaired->claims && repairs_[{node, repaired->partition}]++ <=
                                      aftermath().schedule->node.sync.mechanisms.size();
     if (const auto* installed = std::get_if<fact::SnapshotInstalled>(&event.fact)) {
-      std::set<LogIndex>& indexes = snapshots_[{node, installed->group}];
+      TreeSet<LogIndex>& indexes = snapshots_[{node, installed->group}];
       return indexes.insert(installed->index).second && indexes.size() <= kSnapshotsMax;
     }
     if (const auto* copy = std::get_if<fact::FullCopyBegun>(&event.fact))
@@ -185,12 +184,12 @@ class IdleClusterIsQuiet final : public Invariant {
   Duration watch_;
   MonotonicTime worked_{};
   MonotonicTime disturbed_{};
-  std::set<std::pair<NodeId, GroupId>> copies_;                         // since then
-  std::set<std::tuple<NodeId, PartitionId, RequestId>> done_;           // likewise
-  std::set<std::pair<NodeId, NodeId>> detections_;                      // likewise
-  std::map<std::pair<NodeId, GroupId>, std::set<LogIndex>> snapshots_;  // likewise
+  TreeSet<std::pair<NodeId, GroupId>> copies_;                        // since then
+  TreeSet<std::tuple<NodeId, PartitionId, RequestId>> done_;          // likewise
+  TreeSet<std::pair<NodeId, NodeId>> detections_;                     // likewise
+  TreeMap<std::pair<NodeId, GroupId>, TreeSet<LogIndex>> snapshots_;  // likewise
   // Each mechanism may repair a replica once, and so may a move.
-  std::map<std::pair<NodeId, PartitionId>, std::size_t> repairs_;
+  TreeMap<std::pair<NodeId, PartitionId>, std::size_t> repairs_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<IdleClusterIsQuiet>(

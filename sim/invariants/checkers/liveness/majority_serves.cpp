@@ -10,12 +10,12 @@
 // All stalls end at the next fault, start or stop that could delay the recovery. Operations under
 // an excuse have a stall of their own, so that they neither lengthen nor excuse that of the others.
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
 #include "sim/invariants/routed_key.hpp"
@@ -70,7 +70,7 @@ struct Stall {
 // One kind of operation in one shard.
 struct Service {
   MonotonicTime last_success{};
-  std::map<std::string_view, Stall> stalls;  // by the code of the excuse, or "" without one
+  TreeMap<std::string_view, Stall> stalls;  // by the code of the excuse, or "" without one
 };
 
 struct OpenOperation {
@@ -436,9 +436,9 @@ class MajorityServes final : public Invariant, private ClientWatcher {
   const World* world_ = nullptr;
   FactTime now_;
   HealthyCore core_;  // as of `now_`
-  std::map<RequestId, OpenOperation> open_;
-  std::map<std::pair<Key, OperationKind>, Service> services_;
-  std::map<OperationKind, Service> all_shards_;
+  TreeMap<RequestId, OpenOperation> open_;
+  TreeMap<std::pair<Key, OperationKind>, Service> services_;
+  TreeMap<OperationKind, Service> all_shards_;
   Stall longest_;
   Finding longest_finding_;
   // The longest bound while a node was out of action (true), or else at any time (false).

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/distribution.hpp"
 #include "model/text/amounts.hpp"
 #include "sim/history/transport.hpp"
@@ -57,8 +58,7 @@ Duration time_for_distance(const Schedule& schedule) {
 bool loses_messages(const Schedule& schedule) {
   const NetworkOptions& network = schedule.network;
   return network.loss.ppm + network.corrupt.ppm != 0 || network.weather.slot != Duration::zero() ||
-         std::ranges::any_of(schedule.topology.links,
-                             [](const auto& link) { return link.loss.ppm != 0; });
+         algo::any_of(schedule.topology.links, [](const auto& link) { return link.loss.ppm != 0; });
 }
 
 class ReturnsToNormal final : public Invariant {
@@ -118,7 +118,7 @@ class ReturnsToNormal final : public Invariant {
         all.push_back(&each);
     }
     if (all.empty()) return nullptr;
-    std::ranges::stable_sort(all, {}, latency_of);
+    algo::stable_sort(all, {}, latency_of);
     return all[all.size() * (loses_messages(*aftermath().schedule) ? 50 : 80) / 100];
   }
 
@@ -197,8 +197,7 @@ class ReturnsToNormal final : public Invariant {
   }
 
   [[nodiscard]] bool any_is(Course course) const {
-    return std::ranges::any_of(kMeasures,
-                               [&](const Measure& each) { return course_of(each) == course; });
+    return algo::any_of(kMeasures, [&](const Measure& each) { return course_of(each) == course; });
   }
 
   // Background work such as a periodic scan grows with the data, which the first probe did not

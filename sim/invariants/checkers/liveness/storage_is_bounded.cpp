@@ -1,12 +1,12 @@
 // Checks that logs, hints, tombstones and files stay within what the settings and the data imply.
 #include <algorithm>
 #include <array>
-#include <map>
-#include <set>
 #include <string>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/sized_value.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
 #include "sim/invariants/raft_shadow.hpp"
@@ -60,22 +60,22 @@ class StorageIsBounded final : public Invariant {
   struct Tombstone {
     MonotonicTime stored{};
     MonotonicTime compared{};  // with the last of `peers`
-    std::set<NodeId> peers{};
+    TreeSet<NodeId> peers{};
   };
   struct Hint {
     MonotonicTime stored{};
     std::uint64_t seq = 0;
   };
-  using Hints = std::map<std::tuple<NodeId, Key, RequestId>, Hint>;  // by owner
+  using Hints = TreeMap<std::tuple<NodeId, Key, RequestId>, Hint>;  // by owner
   struct Node {
-    std::map<GroupId, Log> logs;
+    TreeMap<GroupId, Log> logs;
     Hints hints;
     Hints unrecovered;  // of the last process
-    std::map<PartitionId, std::map<Key, Tombstone>> tombstones;
+    TreeMap<PartitionId, TreeMap<Key, Tombstone>> tombstones;
     MonotonicTime hint_ended{};
     MonotonicTime collected{};
     std::array<std::uint64_t, 3> recent_bytes{};  // written between reviews, the latest first
-    std::map<std::string, Excess> excesses;
+    TreeMap<std::string, Excess> excesses;
   };
 
   [[nodiscard]] const NodeOptions& options() const { return aftermath().schedule->node; }
@@ -242,7 +242,7 @@ class StorageIsBounded final : public Invariant {
           continue;
         const ShadowRecord* const held = world.stored(id, entry.first);
         if (held == nullptr || !held->deleted) continue;
-        if ((by_acks || by_repair) && std::ranges::any_of(owners, holds_up)) continue;
+        if ((by_acks || by_repair) && algo::any_of(owners, holds_up)) continue;
         return fail(id, "tombstones",
                     "the tombstone of " + entry.first + " from " +
                         to_seconds_text(tombstone.stored) +
@@ -281,7 +281,7 @@ class StorageIsBounded final : public Invariant {
             .fields = Details().add("healthy_since", machines().core().since).take()});
   }
 
-  std::map<NodeId, Node> nodes_;
+  TreeMap<NodeId, Node> nodes_;
   std::uint64_t record_bytes_ = 0;  // of the largest so far
   FactTime now_;
   MonotonicTime next_review_{};

@@ -1,7 +1,6 @@
-#include <map>
-#include <set>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::assertions_hold {
@@ -55,16 +54,14 @@ class AssertionsHold final : public Invariant {
              Details().add("message", assertion.message).add("where", assertion.where).take()});
   }
 
-  [[nodiscard]] std::map<std::string, std::uint64_t> search_goals() const override {
-    return goals_;
-  }
+  [[nodiscard]] TreeMap<std::string, std::uint64_t> search_goals() const override { return goals_; }
   [[nodiscard]] std::string why_vacuous() const override {
     return "no program evaluated an assertion";
   }
 
  private:
-  std::map<std::string, std::uint64_t> goals_;
-  std::set<std::string> failed_;
+  TreeMap<std::string, std::uint64_t> goals_;
+  TreeSet<std::string> failed_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<AssertionsHold>(

@@ -1,6 +1,6 @@
-#include <map>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::claims_agree {
@@ -44,7 +44,7 @@ class ClaimsAgree final : public Invariant {
     NodeId node;
     MonotonicTime at{};
   };
-  std::map<std::string, First> first_;
+  TreeMap<std::string, First> first_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<ClaimsAgree>(

@@ -1,8 +1,7 @@
-#include <map>
-#include <set>
 
 #include "model/records/citations.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "model/utf8.hpp"
 #include "model/value_name.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -56,10 +55,10 @@ class InputCheck {
 
   logged::InputSuspected suspect_;
   bool has_faults_ = false;
-  bool is_cleared_ = false;                    // a read has returned a written value
-  bool is_missed_ = false;                     // a read should have
-  std::map<Key, MonotonicTime> acknowledged_;  // the first write of each key
-  std::set<Key> removed_;
+  bool is_cleared_ = false;                   // a read has returned a written value
+  bool is_missed_ = false;                    // a read should have
+  TreeMap<Key, MonotonicTime> acknowledged_;  // the first write of each key
+  TreeSet<Key> removed_;
 };
 
 std::string shortened(const std::string& error) {

@@ -1,5 +1,5 @@
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::applied_exactly_once {
@@ -51,7 +51,7 @@ class AppliedExactlyOnce final : public Invariant {
     NodeId node;
     MonotonicTime at{};
   };
-  std::map<std::pair<GroupId, RequestId>, Effect> effects_;
+  TreeMap<std::pair<GroupId, RequestId>, Effect> effects_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<AppliedExactlyOnce>(

@@ -1,8 +1,9 @@
 #include <algorithm>
 #include <deque>
-#include <map>
 #include <utility>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -120,7 +121,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   }
 
   void sync(NodeId node, std::uint64_t completed) {
-    std::erase_if(syncing_[node], [completed](Server* server) {
+    algo::erase_if(syncing_[node], [completed](Server* server) {
       while (!server->unsynced.empty() && server->unsynced.front().after < completed) {
         server->durable = std::max(server->durable, server->unsynced.front().last);
         server->unsynced.pop_front();
@@ -243,9 +244,9 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   static std::string number(LogIndex index) { return std::to_string(index.value); }
   static std::string entry(const Server& server) { return "entry " + number(server.acknowledged); }
 
-  std::map<std::pair<NodeId, GroupId>, Server> servers_;
-  std::map<NodeId, std::uint64_t> syncs_;           // requested so far, of the machine
-  std::map<NodeId, std::vector<Server*>> syncing_;  // at least all with unsynced entries
+  TreeMap<std::pair<NodeId, GroupId>, Server> servers_;
+  TreeMap<NodeId, std::uint64_t> syncs_;           // requested so far, of the machine
+  TreeMap<NodeId, std::vector<Server*>> syncing_;  // at least all with unsynced entries
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftAcknowledgedEntriesSurvive>(

@@ -1,7 +1,6 @@
-#include <map>
-#include <set>
 #include <tuple>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -130,10 +129,10 @@ class RaftElectionSafety final : public Invariant {
             .fields = Details().add("term", won.term.value).add("candidate", candidate).take()});
   }
 
-  std::map<std::pair<GroupId, Term>, Leader> leaders_;
-  std::map<std::tuple<GroupId, Term, NodeId, Incarnation>, Leader> votes_;
-  std::set<std::tuple<GroupId, Term, NodeId, NodeId>> recovered_;  // votes read from a disk
-  std::map<std::pair<GroupId, NodeId>, std::uint32_t> removals_;
+  TreeMap<std::pair<GroupId, Term>, Leader> leaders_;
+  TreeMap<std::tuple<GroupId, Term, NodeId, Incarnation>, Leader> votes_;
+  TreeSet<std::tuple<GroupId, Term, NodeId, NodeId>> recovered_;  // votes read from a disk
+  TreeMap<std::pair<GroupId, NodeId>, std::uint32_t> removals_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftElectionSafety>(

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "model/algo.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::raft_followers_catch_up {
@@ -70,8 +71,8 @@ class RaftFollowersCatchUp final : public Invariant {
 
   // When what comes after `applied` was committed, or, of what is older than our patience, later.
   [[nodiscard]] MonotonicTime behind_since(LogIndex applied) const {
-    const auto next = std::find_if(recent_.begin(), recent_.end(),
-                                   [&](const Commit& each) { return each.index > applied; });
+    const auto next =
+        algo::find_if(recent_, [&](const Commit& each) { return each.index > applied; });
     return next == recent_.end() ? MonotonicTime{} : next->at;
   }
 

@@ -1,5 +1,5 @@
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -14,7 +14,7 @@ class RaftLeaderCompleteness final : public Invariant {
   void after(const FactEvent& event, const World& /*world*/) override {
     shadow_.absorb(event);
     if (const auto* leader = std::get_if<fact::BecameLeader>(&event.fact)) {
-      const std::map<LogIndex, Entry>& committed = committed_[leader->group];
+      const TreeMap<LogIndex, Entry>& committed = committed_[leader->group];
       if (committed.empty()) return;
       count_judgement();
       judge(event, leader->group, event.source.node, committed.begin()->first);
@@ -38,7 +38,7 @@ class RaftLeaderCompleteness final : public Invariant {
   // The first server that commits an index settles its entry. Its term bounds from above the term
   // in which the entry was committed.
   void record(const FactEvent& event, const fact::Committed& fact) {
-    std::map<LogIndex, Entry>& committed = committed_[fact.group];
+    TreeMap<LogIndex, Entry>& committed = committed_[fact.group];
     const ShadowServer* server = shadow_.find(fact.group, event.source.node);
     if (server == nullptr) return;
     LogIndex& settled = settled_[fact.group];
@@ -65,7 +65,7 @@ class RaftLeaderCompleteness final : public Invariant {
     const ShadowServer* server = shadow_.find(group, node);
     if (server == nullptr) return;
     const ShadowLog& log = server->log;
-    const std::map<LogIndex, Entry>& committed = committed_[group];
+    const TreeMap<LogIndex, Entry>& committed = committed_[group];
     for (auto at = committed.lower_bound(std::max(first, log.base().next())); at != committed.end();
          ++at) {
       const auto& [index, entry] = *at;
@@ -112,8 +112,8 @@ class RaftLeaderCompleteness final : public Invariant {
   }
 
   RaftShadow shadow_;
-  std::map<GroupId, std::map<LogIndex, Entry>> committed_;
-  std::map<GroupId, LogIndex> settled_;
+  TreeMap<GroupId, TreeMap<LogIndex, Entry>> committed_;
+  TreeMap<GroupId, LogIndex> settled_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftLeaderCompleteness>(

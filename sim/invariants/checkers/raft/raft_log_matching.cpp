@@ -1,6 +1,6 @@
-#include <map>
 #include <tuple>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -86,7 +86,7 @@ class RaftLogMatching final : public Invariant {
   }
 
   RaftShadow shadow_;
-  std::map<std::tuple<GroupId, LogIndex, Term>, Seen> seen_;
+  TreeMap<std::tuple<GroupId, LogIndex, Term>, Seen> seen_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftLogMatching>(

@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -67,8 +69,7 @@ class RaftStableLeader final : public Invariant {
 
   static bool majority_is_up(const World& world) {
     const auto& members = world.members();
-    const auto up = std::count_if(members.begin(), members.end(),
-                                  [&](const auto& m) { return world.node(m.node).up; });
+    const auto up = algo::count_if(members, [&](const auto& m) { return world.node(m.node).up; });
     return static_cast<std::size_t>(up) * 2 > members.size();
   }
 
@@ -139,7 +140,7 @@ class RaftStableLeader final : public Invariant {
   }
 
   RaftShadow shadow_;
-  std::set<std::string> cuts_;  // the labels of those in force
+  TreeSet<std::string> cuts_;  // the labels of those in force
   std::optional<Watch> watch_;
   std::optional<MonotonicTime> last_fault_;
   std::string lacked_ = "no step healed the network";  // of the last heal, if there was one

@@ -1,5 +1,5 @@
-#include <map>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -86,9 +86,9 @@ class RaftStateMachineSafety final : public Invariant {
     last = {fact.index, event.at};
   }
 
-  std::map<std::pair<GroupId, LogIndex>, Applied> applied_;
+  TreeMap<std::pair<GroupId, LogIndex>, Applied> applied_;
   // In this life, by node and whether it is a twin.
-  std::map<std::pair<NodeId, bool>, std::map<GroupId, Position>> last_;
+  TreeMap<std::pair<NodeId, bool>, TreeMap<GroupId, Position>> last_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftStateMachineSafety>(

@@ -2,16 +2,16 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "model/records/stall/stall.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/stall/stall.hpp"
 
 namespace rejoin::sim::why::stall {
 
 using Said = how::Stall;
-using Nodes = std::set<NodeId>;
+using Nodes = TreeSet<NodeId>;
 
 // The nodes that a cause is about, and the time in which they were in trouble.
 struct Trouble {

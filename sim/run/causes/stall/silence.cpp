@@ -1,9 +1,10 @@
 // Finds the nodes that stopped talking to each other. Many systems are silent whenever they are
 // idle, so a pair counts only if one of them still had something to say, or was down.
 #include <algorithm>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/stall/parts.hpp"
 
 namespace rejoin::sim::why::stall {
@@ -65,7 +66,7 @@ std::vector<Silent> silent_pairs(const RunRecord& record, const Trouble& trouble
     const auto last = silent_since(record, trouble, sender, receiver);
     if (!last || sender == kServices || receiver == kServices) continue;
     const auto back = flow_of(*record.stall, receiver, sender).received.last_until(trouble.until);
-    const auto known = std::ranges::find_if(
+    const auto known = algo::find_if(
         out, [&ends](const Silent& each) { return each.has(ends.first) && each.has(ends.second); });
     if (known != out.end()) {
       *known = {sender, receiver, std::max(*last, known->last), true};
@@ -80,7 +81,7 @@ std::vector<Silent> silent_pairs(const RunRecord& record, const Trouble& trouble
 
 // Removes the pairs of the node that has fallen silent towards most others, and describes them.
 CauseLink take_clause(std::vector<Silent>& pairs, const Trouble& trouble, Nodes& involved) {
-  std::map<std::pair<NodeId, bool>, std::size_t> counts;  // by node, and whether it is mutual
+  TreeMap<std::pair<NodeId, bool>, std::size_t> counts;  // by node, and whether it is mutual
   for (const Silent& each : pairs) {
     ++counts[{each.sender, each.is_mutual}];
     if (each.is_mutual) ++counts[{each.receiver, true}];
@@ -93,7 +94,7 @@ CauseLink take_clause(std::vector<Silent>& pairs, const Trouble& trouble, Nodes&
   const bool is_mutual = best.second;
   std::vector<NodeId> others;
   MonotonicTime last{};
-  std::erase_if(pairs, [&](const Silent& each) {
+  algo::erase_if(pairs, [&](const Silent& each) {
     if (each.is_mutual != is_mutual || !(is_mutual ? each.has(hub) : each.sender == hub))
       return false;
     others.push_back(each.sender == hub ? each.receiver : each.sender);
@@ -114,7 +115,7 @@ CauseLink take_clause(std::vector<Silent>& pairs, const Trouble& trouble, Nodes&
 // Returns the port that has most recently refused the focus, unless that is a matter of course.
 Links refused_connections(const RunRecord& record, const Trouble& trouble, Nodes& involved) {
   CauseLink out{.kind = Said::connections_refused, .peers = {host_of(trouble.focus)}};
-  std::map<std::uint16_t, std::pair<MonotonicTime, Nodes>> by_port;
+  TreeMap<std::uint16_t, std::pair<MonotonicTime, Nodes>> by_port;
   for (const auto& [ends, flow] : record.stall->flows) {
     if (ends.first != trouble.focus) continue;
     for (const auto& [port, times] : flow.refused) {
@@ -147,7 +148,7 @@ Links silence_links(const Case& run, const Trouble& trouble, Nodes& involved) {
   std::vector<silence::Silent> pairs = silence::silent_pairs(run.record, trouble);
   // A driver may have talked to any node, and a cluster that fails as a whole depends on all.
   if (trouble.nodes.size() == 1 && !is_client_machine(trouble.focus)) {
-    std::erase_if(pairs, [&involved](const silence::Silent& each) {
+    algo::erase_if(pairs, [&involved](const silence::Silent& each) {
       return !involved.contains(each.sender) && !involved.contains(each.receiver);
     });
   }

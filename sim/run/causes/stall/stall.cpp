@@ -3,11 +3,13 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/system.hpp"
 #include "model/text/cause_text.hpp"
 #include "model/text/log_lines.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/causes/analyses.hpp"
@@ -84,7 +86,7 @@ Links of_unready(const Case& run, NodeId node, const MachinePicture& picture) {
     return each.what == ThreadWait::For::accept || each.what == ThreadWait::For::events;
   };
   if (!picture.is_probe_answered &&
-      !(has_kind(reason, Said::listens_elsewhere) && std::ranges::all_of(picture.threads, accepts)))
+      !(has_kind(reason, Said::listens_elsewhere) && algo::all_of(picture.threads, accepts)))
     append(out, thread_links(stall, trouble, picture, involved));
   add_surroundings(run, trouble, involved, out);
   return out;
@@ -94,7 +96,7 @@ Links of_unready(const Case& run, NodeId node, const MachinePicture& picture) {
 const MachinePicture* unready_picture(const RunRecord& record, NodeId node, MonotonicTime at) {
   const MachinePicture* const picture = picture_of(*record.stall, node, {}, at);
   if (picture == nullptr || picture->is_ready) return nullptr;
-  const bool is_outdated = std::ranges::any_of(record.outages, [&](const Outage& each) {
+  const bool is_outdated = algo::any_of(record.outages, [&](const Outage& each) {
     return each.node == node && each.from >= picture->started && each.from < at;
   });
   return is_outdated || last_success(*record.stall, {node}, at) > picture->at ? nullptr : picture;
@@ -251,12 +253,11 @@ Links of_streak(const Case& run, const Streak& streak) {
     return serves(last.use) || (last.use == Stall::Use::read && serves(Stall::Use::direct_read));
   };
   const auto is_calm = [&run](const Try& each) {
-    return std::ranges::none_of(run.record.faults, [&each](const FaultRecord& fault) {
+    return algo::none_of(run.record.faults, [&each](const FaultRecord& fault) {
       return fault.did != 0 && fault.at <= each.failed->ended;
     });
   };
-  const bool is_of_setup = std::ranges::none_of(stall.nodes, has_served) &&
-                           streak.tries.size() > 1 &&
+  const bool is_of_setup = algo::none_of(stall.nodes, has_served) && streak.tries.size() > 1 &&
                            (is_calm(streak.tries.front()) ||
                             (!last_success(stall, {}, kForever) && last.how != How::unanswered));
   if (!is_of_setup) {
@@ -291,10 +292,10 @@ Links of_operations(const Case& run, const std::vector<const Operation*>& operat
   }
   const Streak streak = streak_around(*run.record.stall, *anchor, symptom);
   Links out = of_streak(run, streak);
-  std::set<RequestId> ids;
+  TreeSet<RequestId> ids;
   for (const Try& each : streak.tries) ids.insert(each.failed->id);
-  const auto covered = static_cast<std::size_t>(std::ranges::count_if(
-      operations, [&ids](const Operation* each) { return ids.contains(each->id); }));
+  const auto covered = static_cast<std::size_t>(
+      algo::count_if(operations, [&ids](const Operation* each) { return ids.contains(each->id); }));
   if (covered < operations.size() && !run.record.stall->request_gap) {
     out.push_back(
         {.kind = Said::share, .count = covered, .name = grouped(std::uint64_t{operations.size()})});
@@ -314,7 +315,7 @@ Links of_leaving(const Case& run, NodeId node, MonotonicTime at) {
   MonotonicTime ordered{};
   CauseLink head{.kind = Said::not_left, .hosts = {host_of(node)}};
   for (const FaultRecord& each : run.record.faults) {
-    if (each.at > at || std::ranges::count(each.nodes, node) == 0 ||
+    if (each.at > at || algo::count(each.nodes, node) == 0 ||
         !Faults::find(each.fault)->traits.removes_member)
       continue;
     ordered = each.at;
@@ -352,7 +353,7 @@ Links of_undecided(const Case& run, MonotonicTime symptom) {
     if (about.second == "leave-without-exit" && about.second == record.reason.code)
       return of_leaving(run, about.first, at);
   }
-  const auto warning = std::ranges::find(record.diagnoses, record.reason.code, &Diagnosis::code);
+  const auto warning = algo::find(record.diagnoses, record.reason.code, &Diagnosis::code);
   const NodeId node =
       warning == record.diagnoses.end() ? NodeId() : node_from_name(warning->field("node"));
   if (record.reason.code == "replica-not-read") return of_node(run, node, symptom);
@@ -377,7 +378,7 @@ Links of_stall(const Case& run, const Explanation::Failure& failure, const Viola
   if (run.record.stall == nullptr) return {};
   if (violation != nullptr && violation->invariant == "programs-behave") {
     const auto& all = run.record.stall->failures;
-    const auto failed = std::ranges::find_if(all, [violation](const Stall::Failure& each) {
+    const auto failed = algo::find_if(all, [violation](const Stall::Failure& each) {
       return each.at == violation->at &&
              (each.node == violation->node || is_client_machine(each.node));
     });
@@ -394,7 +395,7 @@ Links of_stall(const Case& run, const Explanation::Failure& failure, const Viola
     return stall::of_missing_node(run, symptom);
   if (about.topic != Topic::waiting || about.is_latency) return {};
   std::vector<const Operation*> operations;
-  std::set<RequestId> seen;
+  TreeSet<RequestId> seen;
   for (const Operation* each : about.operations) {
     if (is_unserved(*each) && seen.insert(each->id).second) operations.push_back(each);
   }

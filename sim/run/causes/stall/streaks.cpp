@@ -1,9 +1,10 @@
 // Finds out since when which nodes have failed which requests.
 #include <algorithm>
-#include <map>
 
+#include "model/algo.hpp"
 #include "model/system.hpp"
 #include "model/text/log_lines.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/stall/parts.hpp"
 
 namespace rejoin::sim::why::stall {
@@ -24,13 +25,13 @@ const Occurrences& served(const Stall::Node& node, Use use) {
 
 // The median of the most common manner lies within its longest streak more often than not.
 std::optional<Try> typical_of(const std::vector<Try>& tries) {
-  std::map<std::string, std::vector<Try>> by_manner;
+  TreeMap<std::string, std::vector<Try>> by_manner;
   for (const Try& each : tries) by_manner[manner_of(*each.failed)].push_back(each);
   if (by_manner.empty()) return std::nullopt;
   std::vector<Try>& most = std::ranges::max_element(by_manner, {}, [](const auto& each) {
                              return std::pair(each.second.size(), each.second.back().failed->ended);
                            })->second;
-  std::ranges::stable_sort(most, {}, [](const Try& each) { return each.failed->arrived; });
+  algo::stable_sort(most, {}, [](const Try& each) { return each.failed->arrived; });
   return most[most.size() / 2];
 }
 
@@ -49,13 +50,12 @@ Streak streak_of(const Stall& stall, const Nodes& nodes, const std::vector<Use>&
   out.has_ended = next != kForever && next <= symptom;
   for (const NodeId node : nodes) {
     for (const Stall::Failed& each : stall.nodes.at(node).failed) {
-      if (&each == anchor.failed ||
-          (each.arrived > out.trouble.healthy && each.arrived < next && each.ended <= symptom &&
-           std::ranges::count(uses, each.use) != 0))
+      if (&each == anchor.failed || (each.arrived > out.trouble.healthy && each.arrived < next &&
+                                     each.ended <= symptom && algo::count(uses, each.use) != 0))
         out.tries.push_back({node, &each});
     }
   }
-  std::ranges::stable_sort(out.tries, {}, [](const Try& each) { return each.failed->arrived; });
+  algo::stable_sort(out.tries, {}, [](const Try& each) { return each.failed->arrived; });
   return out;
 }
 
@@ -64,8 +64,8 @@ bool extends(const Streak& wider, const Streak& known, const std::string& manner
   std::size_t kept = 0;
   bool adds = false;
   for (const Try& each : wider.tries) {
-    const bool is_known = known.trouble.nodes.contains(each.node) &&
-                          std::ranges::count(known.uses, each.failed->use) != 0;
+    const bool is_known =
+        known.trouble.nodes.contains(each.node) && algo::count(known.uses, each.failed->use) != 0;
     kept += is_known ? 1U : 0U;
     adds = adds || (!is_known && manner_of(*each.failed) == manner);
   }
@@ -97,7 +97,7 @@ std::optional<MonotonicTime> last_success(const Stall& stall, const Nodes& nodes
 
 std::optional<Try> typical_try(const Stall& stall, const std::vector<const Operation*>& operations,
                                MonotonicTime symptom) {
-  std::map<RequestId, Try> deciding;
+  TreeMap<RequestId, Try> deciding;
   for (const Operation* each : operations) deciding[each->id] = {};
   // An operation that timed out was lost where it waited longest, and any other at its last try.
   const auto weight = [](const Stall::Failed& each) {
@@ -125,7 +125,7 @@ std::optional<Try> lasting_try(const Stall& stall, NodeId node, MonotonicTime sy
   const auto is_outdated = [&](const Stall::Failed& failed) {
     constexpr Duration kRecent = 10s;
     return node.is_none() && symptom - failed.ended > kRecent &&
-           std::ranges::any_of(stall.nodes, [&](const auto& other) {
+           algo::any_of(stall.nodes, [&](const auto& other) {
              return streaks::served(other.second, failed.use).any_within(failed.ended, symptom);
            });
   };
@@ -160,7 +160,7 @@ Streak streak_around(const Stall& stall, const Try& anchor, MonotonicTime sympto
   if (extends(all, out, manner)) out = std::move(all);
   // A node that was still starting has failed for another reason.
   if (anchor.failed->how != How::no_server) {
-    out.tries.erase(out.tries.begin(), std::ranges::find_if(out.tries, [](const Try& each) {
+    out.tries.erase(out.tries.begin(), algo::find_if(out.tries, [](const Try& each) {
                       return each.failed->how != How::no_server;
                     }));
   }
@@ -181,10 +181,10 @@ Links streak_links(const Stall& stall, const Streak& streak) {
   const Stall::Failed& last = *streak.last.failed;
   const Trouble& trouble = streak.trouble;
   const MonotonicTime end = streak.tries.back().failed->arrived;
-  const bool is_uniform = std::ranges::all_of(streak.tries, [&last](const Try& each) {
+  const bool is_uniform = algo::all_of(streak.tries, [&last](const Try& each) {
     return each.failed->how == last.how && each.failed->says == last.says;
   });
-  const bool has_other_answers = std::ranges::any_of(trouble.nodes, [&](NodeId node) {
+  const bool has_other_answers = algo::any_of(trouble.nodes, [&](NodeId node) {
     return stall.nodes.at(node).other_answers.any_within(
         trouble.since, streak.has_ended ? end : std::max(end, trouble.until));
   });

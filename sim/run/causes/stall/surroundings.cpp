@@ -1,6 +1,7 @@
 // Finds the limits, failed system calls, restarts and faults that surround a stall.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
@@ -59,12 +60,12 @@ Links memory_links(const Case& run, const Trouble& trouble) {
 
 bool touches(const FaultRecord& fault, const Nodes& nodes) {
   return fault.nodes.empty() ||
-         std::ranges::any_of(fault.nodes, [&nodes](NodeId node) { return nodes.contains(node); });
+         algo::any_of(fault.nodes, [&nodes](NodeId node) { return nodes.contains(node); });
 }
 
 bool names_step(const Links& links, const std::string& step) {
-  return std::ranges::any_of(
-      links, [&step](const CauseLink& each) { return std::ranges::count(each.steps, step) != 0; });
+  return algo::any_of(
+      links, [&step](const CauseLink& each) { return algo::count(each.steps, step) != 0; });
 }
 
 Links restart_links(const Case& run, const Outage& outage) {
@@ -112,7 +113,7 @@ Links outage_links(const Case& run, const Trouble& trouble, NodeId node, bool in
 }  // namespace surroundings
 
 const Outage* outage_at(const RunRecord& record, NodeId node, MonotonicTime at) {
-  const auto found = std::ranges::find_if(record.outages, [&](const Outage& each) {
+  const auto found = algo::find_if(record.outages, [&](const Outage& each) {
     return each.node == node && each.from <= at && at < each.until;
   });
   return found == record.outages.end() ? nullptr : &*found;
@@ -192,7 +193,7 @@ Links fault_links(const Case& run, const Trouble& trouble, const Nodes& involved
   using namespace surroundings;
   // A fault that begins so soon after a request has arrived can still catch it.
   constexpr Duration kInFlight = 100ms;
-  const bool is_silent = std::ranges::any_of(known, [](const CauseLink& each) {
+  const bool is_silent = algo::any_of(known, [](const CauseLink& each) {
     return each.is(Said::no_exchange, Said::nothing_received);
   });
   std::vector<Links> all;
@@ -215,7 +216,7 @@ Links fault_links(const Case& run, const Trouble& trouble, const Nodes& involved
     };
     if (each.did == 0 || each.at > trouble.until || !run.may_blame(each.label) || traits.heals ||
         traits.is_cure || names_step(known, each.label) || !touches(each, involved) ||
-        std::ranges::any_of(run.record.outages, is_of_it))
+        algo::any_of(run.record.outages, is_of_it))
       continue;
     const bool is_between = each.until >= trouble.from() && each.at <= trouble.since + kInFlight;
     const bool keeps_silent = is_silent && traits.ended_by_heal && each.until >= trouble.until;

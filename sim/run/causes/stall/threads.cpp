@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <map>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/stall/parts.hpp"
 
 namespace rejoin::sim::why::stall {
@@ -21,7 +23,7 @@ constexpr std::size_t kNamedMax = 4;
 constexpr std::size_t kNodesMax = 3;
 
 const ThreadWait* thread_with(const MachinePicture& picture, int id) {
-  const auto found = std::ranges::find(picture.threads, id, &ThreadWait::id);
+  const auto found = algo::find(picture.threads, id, &ThreadWait::id);
   return found == picture.threads.end() ? nullptr : &*found;
 }
 
@@ -124,9 +126,9 @@ std::string_view group_of(For what) {
 }
 
 std::string rest_text(const MachinePicture& picture, const Threads& named) {
-  std::map<std::string_view, std::uint64_t> counts;
+  TreeMap<std::string_view, std::uint64_t> counts;
   for (const ThreadWait& each : picture.threads) {
-    if (std::ranges::count(named, &each) == 0) ++counts[group_of(each.what)];
+    if (algo::count(named, &each) == 0) ++counts[group_of(each.what)];
   }
   const std::size_t all = picture.threads.size() - named.size();
   const std::string subject = count_text(all, named.empty() ? "thread" : "other thread");
@@ -136,7 +138,7 @@ std::string rest_text(const MachinePicture& picture, const Threads& named) {
                : subject + (all == 1 ? " was " : " were ") + std::string(counts.begin()->first);
   }
   std::vector<std::pair<std::string_view, std::uint64_t>> sorted(counts.begin(), counts.end());
-  std::ranges::stable_sort(sorted, std::greater(), [](const auto& each) { return each.second; });
+  algo::stable_sort(sorted, std::greater(), [](const auto& each) { return each.second; });
   return "of " + subject + ", " + join_words(texts_of(sorted, [&sorted](const auto& each) {
            const char* const verb = &each != &sorted.front() ? " "
                                     : each.second == 1       ? " was "
@@ -189,7 +191,7 @@ Threads roots_of(const MachinePicture& picture, const Trouble& trouble, NodeId c
       return each->what == next->what && each->object == next->object;
     };
     if (out.size() == kRootsMax || is_enough) break;
-    if (std::ranges::none_of(out, is_alike)) out.push_back(wait);
+    if (algo::none_of(out, is_alike)) out.push_back(wait);
   }
   // If there are few threads, those that do not wait for work are worth naming in any case.
   if (!out.empty() || picture.threads.size() > kRootsMax + 1) return out;
@@ -205,8 +207,7 @@ Threads cycle_behind(const MachinePicture& picture, const ThreadWait* wait) {
   Threads out;
   for (; wait != nullptr && is_lock(*wait) && !wait->has_timeout;
        wait = thread_with(picture, wait->holder)) {
-    if (const auto again = std::ranges::find(out, wait); again != out.end())
-      return {again, out.end()};
+    if (const auto again = algo::find(out, wait); again != out.end()) return {again, out.end()};
     out.push_back(wait);
   }
   return {};
@@ -216,7 +217,7 @@ Threads cycle_behind(const MachinePicture& picture, const ThreadWait* wait) {
 Threads with_holders(const MachinePicture& picture, const Threads& roots) {
   Threads out;
   for (const ThreadWait* each : roots) {
-    for (; each != nullptr && out.size() < kNamedMax && std::ranges::count(out, each) == 0;
+    for (; each != nullptr && out.size() < kNamedMax && algo::count(out, each) == 0;
          each = thread_with(picture, each->holder))
       out.push_back(each);
   }
@@ -262,11 +263,10 @@ Links thread_links(const Stall& stall, const Trouble& trouble, const MachinePict
     const auto is_stuck = [&](const ThreadWait* each) {
       return threads::rank_of(*shown, *each, trouble, caller).value_or(INT32_MAX) <= 3;
     };
-    if (!out.empty() && shown->unaccepted == 0 && std::ranges::none_of(named, is_stuck)) break;
+    if (!out.empty() && shown->unaccepted == 0 && algo::none_of(named, is_stuck)) break;
     out.push_back(threads::link_of(node, *shown, named));
     seen.insert(node);
-    const auto calls =
-        std::ranges::find_if(named, [](auto* each) { return !each->peer.is_none(); });
+    const auto calls = algo::find_if(named, [](auto* each) { return !each->peer.is_none(); });
     if (calls == named.end()) break;
     caller = std::exchange(node, (*calls)->peer);
     involved.insert(node);

@@ -1,12 +1,13 @@
 // Chooses the log lines that tell a stall from a healthy cluster.
 #include <algorithm>
 #include <array>
-#include <map>
 #include <span>
 #include <tuple>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/text/log_lines.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/stall/parts.hpp"
 
 namespace rejoin::sim::why::stall {
@@ -46,13 +47,13 @@ class Routine {
                          served.first_from(each.arrived).value_or(kForever));
       }
     }
-    std::ranges::stable_sort(all);
+    algo::stable_sort(all);
     for (const auto& [from, until] : all) {
       if (troubled_.empty() || from > troubled_.back().second) troubled_.emplace_back(from, until);
       troubled_.back().second = std::max(troubled_.back().second, until);
     }
     has_healthy_time_ =
-        is_healthy(first_success_) || std::ranges::any_of(troubled_, [this](const auto& each) {
+        is_healthy(first_success_) || algo::any_of(troubled_, [this](const auto& each) {
           return each.second != kForever && each.second >= first_success_;
         });
     if (!has_healthy_time_) return;
@@ -82,8 +83,8 @@ class Routine {
   std::vector<std::pair<MonotonicTime, MonotonicTime>> troubled_;  // sorted, and disjoint
   MonotonicTime first_success_ = kForever;
   bool has_healthy_time_ = false;
-  std::set<std::string> healthy_;
-  std::set<std::string> at_start_;
+  TreeSet<std::string> healthy_;
+  TreeSet<std::string> at_start_;
 };
 
 std::span<const LogLine> lines_within(const Stall& stall, MonotonicTime from, MonotonicTime until) {
@@ -101,7 +102,7 @@ struct Repeated {
 
 std::vector<Repeated> unusual_within(const Stall& stall, const Routine& routine, MonotonicTime from,
                                      MonotonicTime until) {
-  std::map<std::pair<NodeId, std::string>, Repeated> forms;
+  TreeMap<std::pair<NodeId, std::string>, Repeated> forms;
   for (const LogLine& each : lines_within(stall, from, until)) {
     std::string form = log_form(each.text);
     if (form.empty() || routine.occurs_when_healthy(form)) continue;
@@ -140,7 +141,7 @@ Links log_links(const RunRecord& record, const Trouble& trouble, const Nodes& in
   const Routine routine(record, from, trouble);
   std::vector<Repeated> all = unusual_within(stall, routine, from, trouble.until);
   const bool is_of_driver = is_client(host_of(trouble.focus));
-  const bool has_reason = std::ranges::any_of(known, [](const CauseLink& each) {
+  const bool has_reason = algo::any_of(known, [](const CauseLink& each) {
     return each.is(Said::last_reply, Said::listens_elsewhere) ||
            (each.is(Said::refused_all, Said::refused_one) && !each.quote.empty());
   });
@@ -149,10 +150,10 @@ Links log_links(const RunRecord& record, const Trouble& trouble, const Nodes& in
     if (!routine.has_healthy_time() && each.alarm == Alarm::warning && each.count < 3)
       each.alarm = Alarm::none;
   }
-  std::erase_if(all, [&](const Repeated& each) {
+  algo::erase_if(all, [&](const Repeated& each) {
     const std::string text = quotable(each.last->text);
     const NodeId node = each.first->node;
-    if (std::ranges::count(known, text, &CauseLink::quote) != 0) return true;
+    if (algo::count(known, text, &CauseLink::quote) != 0) return true;
     // A peer may complain of what it does to the node, such as rejecting its requests.
     const bool is_new_error =
         routine.has_healthy_time() && each.alarm >= Alarm::error && each.first->at >= trouble.since;
@@ -168,20 +169,20 @@ Links log_links(const RunRecord& record, const Trouble& trouble, const Nodes& in
   if (all.empty()) return {};
   // Among alarms of one level the first is most likely the reason for the others. Without any, the
   // last line tells how far the node has come.
-  std::ranges::stable_sort(all, std::greater(), [&trouble](const Repeated& each) {
+  algo::stable_sort(all, std::greater(), [&trouble](const Repeated& each) {
     return std::tuple(each.alarm != Alarm::none, each.first->node == trouble.focus, each.alarm,
                       each.last->at >= trouble.since, MonotonicTime{} - each.first->at);
   });
   const NodeId node = all.front().first->node;
   if (all.front().alarm == Alarm::none) all = {std::ranges::max(all, {}, &Repeated::last)};
   if (all.size() > 1) {
-    std::erase_if(all, [node](const Repeated& each) {
+    algo::erase_if(all, [node](const Repeated& each) {
       return each.first->node != node || each.alarm == Alarm::none;
     });
   }
   const std::size_t omitted = all.size() - std::min(all.size(), kLinesMax);
   all.resize(all.size() - omitted);
-  std::ranges::stable_sort(all, std::less(), &Repeated::first);
+  algo::stable_sort(all, std::less(), &Repeated::first);
   std::vector<std::string> quotes = texts_of(all, quotation);
   if (omitted != 0) quotes.push_back(count_text(omitted, "other complaint"));
   const bool is_proven = routine.has_healthy_time() && !stall.log_gap;
@@ -235,7 +236,7 @@ Explanation::MergedLog merged_log(const RunRecord& record, const FailureCause& c
   const Routine routine(record, beginning_of(trouble), trouble);
   // On each side of the moment, a node's lines of one form are shown once.
   std::array<std::vector<Line>, 2> sides;
-  std::map<std::tuple<bool, NodeId, std::string>, std::size_t> places;
+  TreeMap<std::tuple<bool, NodeId, std::string>, std::size_t> places;
   const auto add = [&](const LogLine& each, bool is_after) {
     const std::string form = log_form(each.text);
     if (form.empty()) return;

@@ -1,7 +1,7 @@
 // Chooses the write whose path explains a failure of an external system.
-#include <algorithm>
-#include <map>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/subjects.hpp"
 #include "sim/run/causes/values/write_path.hpp"
 
@@ -11,7 +11,7 @@ namespace following {
 namespace {
 
 const Operation* find_operation(const RunRecord& record, RequestId id) {
-  const auto found = std::ranges::find(record.history, id, &Operation::id);
+  const auto found = algo::find(record.history, id, &Operation::id);
   return found == record.history.end() ? nullptr : &*found;
 }
 
@@ -63,7 +63,7 @@ const Operation* returned_instead(const RunRecord& record, const FollowedWrite& 
                                   MonotonicTime symptom) {
   const auto copies = record.values->copies.find(followed.write->key);
   if (copies == record.values->copies.end()) return nullptr;
-  std::map<NodeId, const ObservedCopy*> last;
+  TreeMap<NodeId, const ObservedCopy*> last;
   for (const ObservedCopy& each : copies->second) {
     if (each.from <= symptom && (followed.node.is_none() || each.node == followed.node))
       last[each.node] = &each;
@@ -89,7 +89,7 @@ bool is_current(const CopyAnswer& answer, MonotonicTime at, const Operation& wri
     return seen != nullptr && replaces_it(*seen);
   }
   return answer.kind == CopyAnswer::Kind::not_found &&
-         std::ranges::any_of(record.history, [&](const Operation& each) {
+         algo::any_of(record.history, [&](const Operation& each) {
            return each.kind == OperationKind::remove && each.invoked <= at && replaces_it(each);
          });
 }

@@ -1,7 +1,6 @@
 #include "sim/run/causes/values/hop_recorder.hpp"
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "sim/faults/fault.hpp"
@@ -87,7 +86,7 @@ void HopRecorder::on_event(const TraceEvent& event) {
   if (is_received) reader_->on_arrival(now, event.payload);
   const auto carriers = tracking_.under_way.find(link);
   if (carriers == tracking_.under_way.end()) return;
-  const auto carrier = std::ranges::find(carriers->second, hash64(event.payload), &Carrier::hash);
+  const auto carrier = algo::find(carriers->second, hash64(event.payload), &Carrier::hash);
   if (carrier == carriers->second.end()) return;
   if (is_received && !carrier->is_segment) {
     for (const std::size_t each : carrier->sent) log_.add_receipt(now, each);
@@ -106,7 +105,7 @@ HopRecorder::Carriers::iterator HopRecorder::find_tagged(Carriers& carriers, con
   };
   if (!carriers.empty() && carriers.back().event == event && has_tag(carriers.back()))
     return std::prev(carriers.end());
-  return std::ranges::find_if(carriers, has_tag);
+  return algo::find_if(carriers, has_tag);
 }
 
 void HopRecorder::on_drop(MonotonicTime at, std::uint64_t event, Address from, Address to,

@@ -11,13 +11,12 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/system/observer.hpp"
 #include "sim/system/values.hpp"
 
@@ -68,11 +67,11 @@ class HopRecorder final : public RunObserver {
   using Carriers = std::deque<Carrier>;
   using Link = std::pair<Address, Address>;
   struct Tracking {
-    std::map<Link, Carriers> under_way{};
-    std::map<Address, Address> first_addresses{};  // of the nodes that have moved, and of twins
-    std::set<Address> twins{};
-    std::map<EffectId, std::string> steps{};
-    std::map<Link, std::pair<MonotonicTime, EffectId>> last_losses{};
+    TreeMap<Link, Carriers> under_way{};
+    TreeMap<Address, Address> first_addresses{};  // of the nodes that have moved, and of twins
+    TreeSet<Address> twins{};
+    TreeMap<EffectId, std::string> steps{};
+    TreeMap<Link, std::pair<MonotonicTime, EffectId>> last_losses{};
   };
 
   [[nodiscard]] static Carriers::iterator find_tagged(Carriers& carriers, const Tag& tag,

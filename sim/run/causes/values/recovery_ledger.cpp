@@ -1,12 +1,12 @@
 #include "sim/run/causes/values/recovery_ledger.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/records/value_trace.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/values/visibility.hpp"
 #include "sim/system/measures/recovery_cost.hpp"
 
@@ -35,13 +35,13 @@ class Holdings {
   const std::vector<Outage>& outages_;
   bool shows_files_;
   std::size_t next_ = 0;
-  std::map<Address, std::set<RequestId>> values_;
+  TreeMap<Address, TreeSet<RequestId>> values_;
 };
 
 }  // namespace
 }  // namespace recovery_ledger
 
-void add_recovery_ledger(RunRecord& record, const std::map<RequestId, MonotonicTime>& overwritten) {
+void add_recovery_ledger(RunRecord& record, const TreeMap<RequestId, MonotonicTime>& overwritten) {
   using Kind = ValueEvent::Kind;
   const auto total = record.metrics.find(kRecoveryBytes);
   if (total == record.metrics.end() || !total->second) return;
@@ -71,7 +71,7 @@ std::optional<Duration> recovery_transfer_time(const RunRecord& record) {
   const MonotonicTime from = record.cost_details.recovery_from;
   const MonotonicTime until = record.cost_details.recovery_until;
   recovery_ledger::Holdings holdings(record, visibility.is_on_disk || !record.values->has_files);
-  std::set<RequestId> earlier;
+  TreeSet<RequestId> earlier;
   std::vector<std::pair<MonotonicTime, MonotonicTime>> flights;
   for (const ValueEvent& each : record.values->events) {
     if (!each.is_certain || (each.kind != Kind::received && each.kind != Kind::found)) continue;
@@ -87,7 +87,7 @@ std::optional<Duration> recovery_transfer_time(const RunRecord& record) {
   }
   // A recovery without such a value repaired something that cannot be followed, such as deletes.
   if (flights.empty()) return until == from ? std::optional(Duration()) : std::nullopt;
-  std::ranges::stable_sort(flights);
+  algo::stable_sort(flights);
   Duration out{};
   MonotonicTime covered = flights.front().first;
   for (const auto& [sent, received] : flights) {

@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "model/algo.hpp"
 #include "model/capabilities.hpp"
 #include "sim/invariants/reads/copies.hpp"
 #include "sim/run/causes/values/recovery_ledger.hpp"
@@ -66,8 +67,8 @@ void ValueTracer::after_fact(MonotonicTime at, const FactSource& source, const F
       attempt_.trace.log.push_back({at, source.node, line->text});
   } else if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
     // Equal answers before and after an outage say nothing about the time in between.
-    std::erase_if(attempt_.last_copies,
-                  [&source](const auto& each) { return each.first.second == source.node; });
+    algo::erase_if(attempt_.last_copies,
+                   [&source](const auto& each) { return each.first.second == source.node; });
   }
 }
 

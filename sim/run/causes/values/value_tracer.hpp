@@ -5,11 +5,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <utility>
 
 #include "model/records/value_trace.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/values/hop_recorder.hpp"
 #include "sim/run/run.hpp"
 
@@ -46,9 +46,9 @@ class ValueTracer final : public RunObserver {
   struct Attempt {
     const RunView* run = nullptr;
     ValueTrace trace{};
-    std::map<RequestId, Key> keys{};
-    std::map<std::pair<Key, NodeId>, std::size_t> last_copies{};  // places in ValueTrace::copies
-    std::map<RequestId, MonotonicTime> overwritten{};  // when a replaced value first arrived
+    TreeMap<RequestId, Key> keys{};
+    TreeMap<std::pair<Key, NodeId>, std::size_t> last_copies{};  // places in ValueTrace::copies
+    TreeMap<RequestId, MonotonicTime> overwritten{};  // when a replaced value first arrived
     std::uint64_t certain = 0;
   };
 

@@ -1,11 +1,11 @@
 #include "sim/run/causes/values/visibility.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/records/value_trace.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim::why {
 
@@ -14,9 +14,9 @@ namespace {
 
 using Seen = ValueEvent::Kind;
 
-std::set<RequestId> reference_writes(const RunRecord& record) {
-  std::set<RequestId> healthy;
-  std::set<RequestId> all;
+TreeSet<RequestId> reference_writes(const RunRecord& record) {
+  TreeSet<RequestId> healthy;
+  TreeSet<RequestId> all;
   for (const Operation& write : record.history) {
     if (write.kind != OperationKind::write || write.result != ResultKind::ok) continue;
     // Replication may follow the acknowledgement.
@@ -28,8 +28,7 @@ std::set<RequestId> reference_writes(const RunRecord& record) {
       return each.from <= end && each.until >= write.invoked;
     };
     all.insert(write.id);
-    if (std::ranges::none_of(record.faults, by_fault) &&
-        std::ranges::none_of(record.outages, by_outage))
+    if (algo::none_of(record.faults, by_fault) && algo::none_of(record.outages, by_outage))
       healthy.insert(write.id);
   }
   return healthy.empty() ? all : healthy;
@@ -37,7 +36,7 @@ std::set<RequestId> reference_writes(const RunRecord& record) {
 
 bool has_unseen_transfers(const RunRecord& record) {
   // When each value reached each node, or was found on its disk.
-  std::map<std::pair<Address, RequestId>, std::vector<MonotonicTime>> arrivals;
+  TreeMap<std::pair<Address, RequestId>, std::vector<MonotonicTime>> arrivals;
   for (const ValueEvent& each : record.values->events) {
     if (each.kind == Seen::received || each.kind == Seen::found)
       arrivals[{each.host, each.write}].push_back(each.at);
@@ -72,8 +71,8 @@ bool has_unseen_transfers(const RunRecord& record) {
 
 Visibility visibility_of(const RunRecord& record) {
   using visibility::Seen;
-  const std::set<RequestId> writes = visibility::reference_writes(record);
-  std::set<RequestId> in_files;
+  const TreeSet<RequestId> writes = visibility::reference_writes(record);
+  TreeSet<RequestId> in_files;
   Visibility out;
   for (const ValueEvent& each : record.values->events) {
     if (!each.is_certain) continue;

@@ -1,11 +1,11 @@
 #include "sim/run/causes/values/write_path.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/printable.hpp"
+#include "model/tree_map.hpp"
 #include "sim/run/causes/analyses.hpp"
 #include "sim/run/causes/values/hops.hpp"
 #include "sim/run/causes/values/visibility.hpp"
@@ -62,12 +62,12 @@ class PathTeller {
     for (const ValueEvent& each : trace_.events) {
       if (each.write == write && each.is_certain && each.at <= symptom_) out.push_back(&each);
     }
-    std::ranges::stable_sort(out, {}, &ValueEvent::at);
+    algo::stable_sort(out, {}, &ValueEvent::at);
     return out;
   }
 
   [[nodiscard]] bool may_have_reached(NodeId node, MonotonicTime since) const {
-    return std::ranges::any_of(trace_.events, [&](const ValueEvent& each) {
+    return algo::any_of(trace_.events, [&](const ValueEvent& each) {
       return each.write == write_.id && each.host == host_of(node) && each.at >= since &&
              each.at <= symptom_ && (each.kind == Seen::received || each.kind == Seen::found);
     });
@@ -81,8 +81,7 @@ class PathTeller {
       const auto is_next = [&](const Outage& other) {
         return &other > &each && other.node == node && other.from == each.until;
       };
-      if (each.node == node && each.until <= symptom_ &&
-          std::ranges::none_of(record_.outages, is_next))
+      if (each.node == node && each.until <= symptom_ && algo::none_of(record_.outages, is_next))
         out.push_back(&each);
     }
     return out;
@@ -111,7 +110,7 @@ class PathTeller {
       extend_until(outage->until);
       if (out.received == nullptr || out.received->at > outage->from || out.lost_in != nullptr)
         continue;
-      const bool may_be_kept = std::ranges::any_of(trace_.events, [&](const ValueEvent& each) {
+      const bool may_be_kept = algo::any_of(trace_.events, [&](const ValueEvent& each) {
         return each.kind == Seen::found && each.write == write && each.host == host_of(node) &&
                each.at == outage->until;
       });
@@ -243,7 +242,7 @@ class PathTeller {
   // A node that coordinates a read gets values too, but not by a repair.
   [[nodiscard]] bool may_serve_read(const ValueEvent& received) const {
     const Key& key = writes_.at(received.write)->key;
-    return std::ranges::any_of(record_.history, [&](const Operation& each) {
+    return algo::any_of(record_.history, [&](const Operation& each) {
       return each.kind == OperationKind::read && !each.direct && each.key == key &&
              each.invoked <= received.at &&
              received.sent_at <=
@@ -253,7 +252,7 @@ class PathTeller {
 
   // Returns the first arrival of each other value that is older than `since`, and was sent later.
   [[nodiscard]] Events catch_up_of(NodeId node, MonotonicTime since) const {
-    std::set<RequestId> values;
+    TreeSet<RequestId> values;
     Events out;
     for (const ValueEvent& each : trace_.events) {
       if (each.kind != Seen::received || each.host != host_of(node) || !each.is_certain ||
@@ -335,7 +334,7 @@ class PathTeller {
              write_.value.size();
     };
     const bool is_conclusive =
-        !visibility_.has_unseen_transfers && std::ranges::any_of(others, is_as_long);
+        !visibility_.has_unseen_transfers && algo::any_of(others, is_as_long);
     const bool is_again = was_sent || since != MonotonicTime{};
     const Kind kind = is_conclusive ? (is_again ? Kind::never_sent_again : Kind::never_sent)
                                     : (is_again ? Kind::not_seen_sent_again : Kind::not_seen_sent);
@@ -343,7 +342,7 @@ class PathTeller {
     append(out,
            tree(link(kind, node),
                 has_returned || !others.empty() ? tree(count_of_others(node, others)) : Links{}));
-    if (std::ranges::any_of(trace_.events, [&](const ValueEvent& each) {
+    if (algo::any_of(trace_.events, [&](const ValueEvent& each) {
           return each.kind == Seen::received && each.write == write_.id && each.is_certain &&
                  each.host == host_of(node) && each.at > symptom_;
         }))
@@ -358,13 +357,13 @@ class PathTeller {
     const Events others = catch_up_of(node, return_of(node).first);
     if (others.size() < 2) return {};
     CauseLink out = message_link(Kind::other_values_arrived, *others.front());
-    out.count = static_cast<std::uint64_t>(
-        std::ranges::count(others, others.front()->peer, &ValueEvent::peer));
+    out.count =
+        static_cast<std::uint64_t>(algo::count(others, others.front()->peer, &ValueEvent::peer));
     return tree(out);
   }
 
-  [[nodiscard]] std::set<NodeId> receivers() const {
-    std::set<NodeId> out;
+  [[nodiscard]] TreeSet<NodeId> receivers() const {
+    TreeSet<NodeId> out;
     for (const ValueEvent* const each : events_) {
       if (each->kind == Seen::received && each->host.value <= record_.nodes)
         out.insert(node_of(each->host));
@@ -373,7 +372,7 @@ class PathTeller {
   }
 
   [[nodiscard]] bool may_have_left_first_node() const {
-    return std::ranges::any_of(trace_.events, [this](const ValueEvent& each) {
+    return algo::any_of(trace_.events, [this](const ValueEvent& each) {
       return each.kind == Seen::sent && each.write == write_.id && !is_client(each.host) &&
              each.at <= symptom_;
     });
@@ -383,7 +382,7 @@ class PathTeller {
     constexpr std::size_t kNodesMax = 4;
     constexpr std::size_t kLongBytes = 4096;
     const NodeId target = followed_.node;
-    const std::set<NodeId> nodes = receivers();
+    const TreeSet<NodeId> nodes = receivers();
     const Stay stay = target.is_none() ? Stay{} : stay_on(target, write_.id);
     Links out = stay.received == nullptr ? Links{} : holder(target, stay);
     CauseLink intact = link(Kind::value_reached, {});
@@ -421,8 +420,8 @@ class PathTeller {
   }
 
   // Returns the last message to each node that the value never reached.
-  [[nodiscard]] Links undelivered_messages(const std::set<NodeId>& reached) const {
-    std::set<NodeId> addressed;
+  [[nodiscard]] Links undelivered_messages(const TreeSet<NodeId>& reached) const {
+    TreeSet<NodeId> addressed;
     for (const ValueHop& each : hops_) addressed.insert(node_of(each.sent->peer));
     Links out;
     for (const NodeId node : addressed) {
@@ -445,7 +444,7 @@ class PathTeller {
   }
 
   [[nodiscard]] bool is_stored(const ValueEvent& received) const {
-    return std::ranges::any_of(trace_.events, [&received](const ValueEvent& next) {
+    return algo::any_of(trace_.events, [&received](const ValueEvent& next) {
       return next.kind == Seen::written && next.write == received.write && next.is_certain &&
              next.host == received.host && next.at >= received.at && next.at < received.at + 1s;
     });
@@ -525,8 +524,8 @@ class PathTeller {
     return out;
   }
 
-  static std::map<RequestId, const Operation*> writes_in(const RunRecord& record) {
-    std::map<RequestId, const Operation*> out;
+  static TreeMap<RequestId, const Operation*> writes_in(const RunRecord& record) {
+    TreeMap<RequestId, const Operation*> out;
     for (const Operation& each : record.history) {
       if (each.kind == OperationKind::write) out[each.id] = &each;
     }
@@ -540,7 +539,7 @@ class PathTeller {
   const Operation& write_;
   const MonotonicTime symptom_;
   const Visibility visibility_ = visibility_of(record_);
-  const std::map<RequestId, const Operation*> writes_ = writes_in(record_);
+  const TreeMap<RequestId, const Operation*> writes_ = writes_in(record_);
   const Events events_ = events_of(write_.id);
   const std::vector<ValueHop> hops_ = hops_of(trace_.events, write_.id, {.at = symptom_});
 };

@@ -1,9 +1,10 @@
 #include "sim/scenario/draw/features/constraints.hpp"
 
-#include <algorithm>
 #include <optional>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/read/print.hpp"
 
 namespace rejoin::sim {
@@ -68,13 +69,13 @@ class OptionLinker {
     if (one_or_many(entry.value).empty())
       problems_.add(entry.mark, "`" + entry.key + "` has no values to draw");
     const std::vector<OptionId> named = named_by(owner, entry);
-    std::map<std::string, std::vector<OptionId>> by_plugin;
+    TreeMap<std::string, std::vector<OptionId>> by_plugin;
     if (!entry.key.starts_with("parameters.")) by_plugin.try_emplace("");
     for (const OptionId& id : named) {
       by_plugin[dimensions_[id.first].plugin].push_back(id);
       for (OptionId other(id.first, 0); other.second < dimensions_[id.first].options.size();
            ++other.second) {
-        if (std::ranges::count(named, other) == 0) exclude(owner, other);
+        if (algo::count(named, other) == 0) exclude(owner, other);
       }
     }
     for (auto& [plugin, options] : by_plugin) at(owner).needs.push_back(std::move(options));
@@ -83,7 +84,7 @@ class OptionLinker {
   // If two features gave different values to a path, the later one would win, and the report would
   // count a feature that the run does not have.
   void exclude_rivals() {
-    std::map<std::string, std::map<OptionId, std::string>> values;
+    TreeMap<std::string, TreeMap<OptionId, std::string>> values;
     for (const OptionId& id : all_) {
       for (const auto& [path, value] : at(id).overrides) {
         if (!dimensions_[id.first].is_feature || path == "sync") continue;
@@ -118,7 +119,7 @@ class OptionLinker {
 
 class OptionProposer {
  public:
-  OptionProposer(const std::vector<Dimension>& dimensions, std::set<OptionId> banned,
+  OptionProposer(const std::vector<Dimension>& dimensions, TreeSet<OptionId> banned,
                  std::uint64_t seed)
       : dimensions_(dimensions), barred_(std::move(banned)), seed_(seed) {}
 
@@ -185,8 +186,8 @@ class OptionProposer {
   }
 
   const std::vector<Dimension>& dimensions_;
-  std::set<OptionId> barred_;
-  std::set<OptionId> shadowed_;
+  TreeSet<OptionId> barred_;
+  TreeSet<OptionId> shadowed_;
   std::uint64_t seed_;
   FeatureChoice chosen_;
 };
@@ -199,7 +200,7 @@ void link_options(std::vector<Dimension>& dimensions, const Mark& file, Problems
 
 tl::expected<FeatureChoice, OptionId> propose_options(const std::vector<Dimension>& dimensions,
                                                       const FeatureChoice& fixed,
-                                                      const std::set<OptionId>& banned,
+                                                      const TreeSet<OptionId>& banned,
                                                       std::uint64_t seed) {
   return OptionProposer(dimensions, banned, seed).propose(fixed);
 }

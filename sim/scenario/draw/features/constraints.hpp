@@ -3,16 +3,15 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <set>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/features/dimension.hpp"
 
 namespace rejoin::sim {
 
-using FeatureChoice = std::map<std::size_t, std::size_t>;  // from a dimension to its option
+using FeatureChoice = TreeMap<std::size_t, std::size_t>;  // from a dimension to its option
 
 // Fills in `needs`, `excluded` and `shadowed`. `file` is the mark of the merged file.
 void link_options(std::vector<Dimension>& dimensions, const Mark& file, Problems& problems);
@@ -21,6 +20,6 @@ void link_options(std::vector<Dimension>& dimensions, const Mark& file, Problems
 // all plugins. The error is an option whose `with` could not be met.
 [[nodiscard]] tl::expected<FeatureChoice, OptionId> propose_options(
     const std::vector<Dimension>& dimensions, const FeatureChoice& fixed,
-    const std::set<OptionId>& banned, std::uint64_t seed);
+    const TreeSet<OptionId>& banned, std::uint64_t seed);
 
 }  // namespace rejoin::sim

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/hash.hpp"
 #include "model/listing.hpp"
 #include "sim/scenario/migrate/old_names.hpp"
@@ -29,7 +30,7 @@ std::vector<std::string> all_values(ParamType type, const std::vector<std::strin
 void add_value(Dimension& to, const std::string& path, const std::string& value,
                const Mark& mark = {}) {
   const std::string name = path + "=" + value;
-  const auto known = std::ranges::find(to.options, name, &Dimension::Option::name);
+  const auto known = algo::find(to.options, name, &Dimension::Option::name);
   if (known == to.options.end()) {
     to.options.push_back({.name = name, .overrides = {{path, value}}, .mark = mark});
   } else {
@@ -168,7 +169,7 @@ class DimensionReader {
     }
     add_all("sync", vocabulary_.mechanisms);
     for (const Entry& entry : listed.entries) {
-      if (std::ranges::count(known, written_name(entry.key)) != 0) continue;
+      if (algo::count(known, written_name(entry.key)) != 0) continue;
       problems_.add(entry.mark, "no plugin has the parameter `" + entry.key + "`",
                     "`rejoin list` shows the parameters of each plugin");
     }

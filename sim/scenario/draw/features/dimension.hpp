@@ -1,11 +1,11 @@
 // Reads the sections `features` and `knobs`: the settings that each seed draws, and their values.
 #pragma once
 
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/tree.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
@@ -24,8 +24,8 @@ struct Dimension {
     Tree with{};
     Tree without{};
     std::vector<std::vector<OptionId>> needs{};  // one option of each list is drawn with it
-    std::set<OptionId> excluded{};               // never drawn with it; this is symmetric
-    std::set<OptionId> shadowed{};  // of a preset: drawn with it only if a pair or `with` asks
+    TreeSet<OptionId> excluded{};                // never drawn with it; this is symmetric
+    TreeSet<OptionId> shadowed{};  // of a preset: drawn with it only if a pair or `with` asks
   };
   std::string key{};       // by which `with` and `without` name it
   std::uint64_t hash = 0;  // keys its draws

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/random.hpp"
 #include "model/records/feature_coverage.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/draw.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/merge/pick.hpp"
@@ -18,16 +20,16 @@ namespace rejoin::sim {
 namespace {
 
 bool overlaps(const std::vector<std::string>& paths, const Dimension::Option& option) {
-  return std::ranges::any_of(option.overrides, [&paths](const Override& each) {
-    return std::ranges::any_of(paths, [&each](const std::string& path) {
+  return algo::any_of(option.overrides, [&paths](const Override& each) {
+    return algo::any_of(paths, [&each](const std::string& path) {
       return is_within_path(each.path, path) || is_within_path(path, each.path);
     });
   });
 }
 
 // Their paths, such as `sync.merkle`.
-std::set<std::string> plugins_in(const Schedule& schedule) {
-  std::set<std::string> out;
+TreeSet<std::string> plugins_in(const Schedule& schedule) {
+  TreeSet<std::string> out;
   for (const auto& each : schedule.node.sync.mechanisms) out.insert("sync." + each.name);
   for (const Field& field : fields()) {
     if (field.rules.params != nullptr)
@@ -42,7 +44,7 @@ bool drop_fault_presets(Tree& file) {
   const Tree* const faults = nemesis == nullptr ? nullptr : nemesis->find("faults");
   const auto adds_fault = [](const Entry& each) { return each.value.is_map(); };
   if (faults == nullptr || nemesis->find("tolerates") != nullptr ||
-      std::ranges::none_of(faults->entries, adds_fault))
+      algo::none_of(faults->entries, adds_fault))
     return false;
   nemesis->erase("preset");
   return true;
@@ -134,8 +136,7 @@ void FeatureSpace::constrain_by_pins() {
     const std::vector<Override>& sets = option(each).overrides;
     if (!is_dropped(each) || sets.size() != 1) return false;
     const std::string own = current_path(sets.front().path + "." + sets.front().value);
-    return std::ranges::any_of(values,
-                               [&own](const auto& value) { return value.starts_with(own); });
+    return algo::any_of(values, [&own](const auto& value) { return value.starts_with(own); });
   };
   // A parameter may also be pinned to a value that the file does not list.
   const auto is_settled = [&](Feature each) {
@@ -143,11 +144,9 @@ void FeatureSpace::constrain_by_pins() {
   };
   for (const auto& [d, o] : option_ids(dimensions_)) {
     Dimension::Option& each = dimensions_[d].options[o];
-    std::erase_if(each.needs,
-                  [&](const auto& need) { return std::ranges::any_of(need, is_settled); });
-    if (std::ranges::any_of(each.excluded, is_pinned) ||
-        std::ranges::any_of(
-            each.needs, [&](const auto& need) { return std::ranges::all_of(need, is_dropped); }))
+    algo::erase_if(each.needs, [&](const auto& need) { return algo::any_of(need, is_settled); });
+    if (algo::any_of(each.excluded, is_pinned) ||
+        algo::any_of(each.needs, [&](const auto& need) { return algo::all_of(need, is_dropped); }))
       each.weight = 0;
   }
 }
@@ -179,8 +178,7 @@ std::vector<Override> FeatureSpace::overrides_of(const Choice& choice) const {
   std::vector<Override> parameters;
   for (const auto& feature : choice) {
     for (const Override& each : option(feature).overrides) {
-      const auto sync =
-          each.path == "sync" ? std::ranges::find(out, "sync", &Override::path) : out.end();
+      const auto sync = each.path == "sync" ? algo::find(out, "sync", &Override::path) : out.end();
       if (sync != out.end()) {
         sync->value += "+" + each.value;
       } else {
@@ -282,11 +280,11 @@ tl::expected<Schedule, FeatureSpace::Feature> FeatureSpace::advance(
 // Each round bans another option, so the loop ends.
 std::optional<FeatureSpace::Choice> FeatureSpace::fill(const Choice& base, const Choice& fixed,
                                                        std::uint64_t seed) const {
-  std::set<Feature> unmet;
-  std::set<Feature> banned;
-  std::vector<Feature> settings;                 // the last proposal, without parameters
-  Choice settled;                                // `base` with those
-  std::optional<std::set<std::string>> plugins;  // of `settled`, if that is valid
+  TreeSet<Feature> unmet;
+  TreeSet<Feature> banned;
+  std::vector<Feature> settings;                // the last proposal, without parameters
+  Choice settled;                               // `base` with those
+  std::optional<TreeSet<std::string>> plugins;  // of `settled`, if that is valid
   while (true) {
     const auto proposal = propose_options(dimensions_, fixed, banned, seed);
     if (!proposal) {
@@ -295,7 +293,7 @@ std::optional<FeatureSpace::Choice> FeatureSpace::fill(const Choice& base, const
       banned = unmet;  // the other bans may have been due to this option
       continue;
     }
-    const auto steps_of = [&](const std::set<std::string>& owners) {
+    const auto steps_of = [&](const TreeSet<std::string>& owners) {
       std::vector<Feature> out;
       for (const auto& [d, o] : *proposal) {
         if (!fixed.contains(d) && owners.contains(dimensions_[d].plugin)) out.emplace_back(d, o);
@@ -347,7 +345,7 @@ std::vector<std::string> FeatureSpace::pair_names() const {
   std::vector<std::string> out;
   out.reserve(pairs_.size());
   for (const auto& [a, b] : pairs_) out.push_back(pair_name(option(a).name, option(b).name));
-  std::ranges::stable_sort(out);
+  algo::stable_sort(out);
   return out;
 }
 
@@ -363,7 +361,7 @@ std::vector<Schedule> FeatureSpace::examples() const {
 bool FeatureSpace::draws(const std::string& path) const {
   const Dimension::Option wanted{.name = {}, .overrides = {{path, {}}}};
   const bool is_pinned = overlaps(pinned_, wanted);
-  return std::ranges::any_of(option_ids(dimensions_), [&](const Feature& feature) {
+  return algo::any_of(option_ids(dimensions_), [&](const Feature& feature) {
     const Dimension::Option& each = option(feature);
     if (!dimensions_[feature.first].plugin.empty())
       return same_name(each.overrides.front().path, path);
@@ -372,8 +370,8 @@ bool FeatureSpace::draws(const std::string& path) const {
 }
 
 bool FeatureSpace::pins(const std::string& path) const {
-  return std::ranges::any_of(
-             pinned_, [&path](const std::string& each) { return is_within_path(path, each); }) &&
+  return algo::any_of(pinned_,
+                      [&path](const std::string& each) { return is_within_path(path, each); }) &&
          !draws(path);
 }
 

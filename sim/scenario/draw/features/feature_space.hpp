@@ -10,13 +10,13 @@
 // 2. The overrides pin their settings. So does a preset that they name.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "model/records/feature_coverage.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/draw/features/constraints.hpp"
 
 namespace rejoin::sim {
@@ -90,7 +90,7 @@ class FeatureSpace {
   std::vector<Feature> features_;
   std::vector<std::pair<Feature, Feature>> pairs_;  // shuffled
   std::optional<Choice> start_;
-  mutable std::map<Feature, Choice> prerequisites_;  // a cache
+  mutable TreeMap<Feature, Choice> prerequisites_;  // a cache
 };
 
 }  // namespace rejoin::sim

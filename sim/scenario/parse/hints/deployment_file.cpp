@@ -4,11 +4,12 @@
 #include <yaml-cpp/parser.h>
 
 #include <locale>
-#include <set>
 #include <sstream>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/text.hpp"
 #include "sim/scenario/parse/yaml_error.hpp"
 
@@ -23,9 +24,9 @@ constexpr int kDocumentsMax = 100;
 // keys and several documents.
 class Outline final : public YAML::EventHandler {
  public:
-  std::set<std::string> keys;
-  std::set<std::string> keys_of_collections;  // those whose value is a map, a list or an alias
-  std::set<std::string> inner_keys_of_scalars;
+  TreeSet<std::string> keys;
+  TreeSet<std::string> keys_of_collections;  // those whose value is a map, a list or an alias
+  TreeSet<std::string> inner_keys_of_scalars;
 
   void OnDocumentStart(const YAML::Mark& /*at*/) override {}
   void OnDocumentEnd() override {}
@@ -87,7 +88,7 @@ bool is_procfile_name(const std::string& name) {
 
 std::string as_argument(const std::string& file) {
   const auto is_plain = [](char c) { return is_name_char(c) || c == '.' || c == '/'; };
-  if (std::ranges::all_of(file, is_plain)) return file;
+  if (algo::all_of(file, is_plain)) return file;
   std::string out = "'";
   for (const char c : file) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return out + "'";

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/lookalikes.hpp"
 #include "model/params.hpp"
@@ -87,8 +88,8 @@ std::string with_words(const std::string& text, const std::array<Words, N>& word
       out += text[at++];
       continue;
     }
-    const auto known = std::ranges::find_if(
-        words, [&](const Words& each) { return each.first == ascii_lower(word); });
+    const auto known =
+        algo::find_if(words, [&](const Words& each) { return each.first == ascii_lower(word); });
     out += known != words.end() ? known->second : word;
     at += word.size();
   }
@@ -190,7 +191,7 @@ std::string as_call(const std::string& text) {
 // `1:30` as `1m30s`, and `00:01:30`.
 std::string from_clock(const std::string& text) {
   std::string out;
-  std::string_view units = std::count(text.begin(), text.end(), ':') == 1 ? "ms" : "hms";
+  std::string_view units = algo::count(text, ':') == 1 ? "ms" : "hms";
   for (std::size_t at = 0; at < text.size() && !units.empty(); units.remove_prefix(1)) {
     const std::size_t end = std::min(text.find(':', at), text.size());
     const std::string number = text.substr(at, end - at);
@@ -230,7 +231,7 @@ std::string without_end(const std::string& text) {
 // `a, b`, `a b` and `a; b` as `[a, b]`.
 std::string as_list(const std::string& text) {
   std::vector<std::string> items = split_at(text, ", ;[]()&|/+");
-  std::erase_if(items, [](const std::string& item) { return item.empty() || item == "and"; });
+  algo::erase_if(items, [](const std::string& item) { return item.empty() || item == "and"; });
   return items.size() > 1 ? "[" + join(items, ", ", as_name) + "]" : text;
 }
 
@@ -269,7 +270,7 @@ std::string joined(std::string_view whole, std::string_view typed) {
 // Without the round brackets of `(node-1, node-2)`, too.
 std::string bare(std::string_view text) {
   std::string out = plain(text);
-  std::erase_if(out, [](char c) { return c == '(' || c == ')'; });
+  algo::erase_if(out, [](char c) { return c == '(' || c == ')'; });
   return out;
 }
 
@@ -304,7 +305,7 @@ std::string did_you_mean(std::string_view typed, const Accepts& accepts) {
     const std::size_t before = forms.size();
     for (std::size_t i = 0; i < before && forms.size() < forms_max; ++i) {
       std::string form = step(forms[i]);
-      if (std::find(forms.begin(), forms.end(), form) == forms.end()) {
+      if (algo::find(forms, form) == forms.end()) {
         forms.push_back(std::move(form));
       }
     }

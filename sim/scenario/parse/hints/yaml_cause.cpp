@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "model/lookalikes.hpp"
 #include "model/text/strings.hpp"
 
@@ -220,7 +221,7 @@ std::optional<Cause> no_structure(const std::shared_ptr<const Source>& source, s
 // What is missing before the second `:` of a value: `{ crash: node-3 for: 5s }`.
 std::string second_colon(std::string_view before) {
   const std::string quotes = "quote text that contains `: `";
-  const auto count = [&](char c) { return std::count(before.begin(), before.end(), c); };
+  const auto count = [&](char c) { return algo::count(before, c); };
   const std::size_t begin = before.find_last_of(" {,") + 1;
   const std::string key(before.substr(begin));
   if (count('{') <= count('}') || !is_label(key)) return quotes;

@@ -1,12 +1,12 @@
 #include "sim/scenario/read/checkup/story.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/read/form_rows.hpp"
 #include "sim/scenario/read/nemesis/tolerances.hpp"
@@ -26,7 +26,7 @@ struct Condition {
 };
 
 bool is_checked(const Schedule& schedule, std::string_view invariant) {
-  return std::ranges::count(schedule.check, invariant) != 0;
+  return algo::count(schedule.check, invariant) != 0;
 }
 
 bool checks_late_writes(const Schedule& schedule) {
@@ -50,7 +50,7 @@ bool knows_leader(const Schedule& schedule) {
 // The nodes that run from the start, and are no replicas.
 std::vector<NodeId> other_nodes(const ClusterOptions& cluster) {
   std::vector<NodeId> out = lasting_nodes(cluster);
-  std::erase_if(out, [&cluster](NodeId node) {
+  algo::erase_if(out, [&cluster](NodeId node) {
     const Role* const role = role_of(cluster, node);
     return role == nullptr || role->holds_data || !is_initial_member(cluster, node);
   });
@@ -130,16 +130,16 @@ class Fitter {
     const auto servers = nodes_that(cluster, &Role::serves);
     for (const NodeId node : lasting_nodes(cluster)) {
       if (!is_initial_member(cluster, node)) {
-        if (std::ranges::count(holders, node) != 0) groups_["spare-node"] = {node};
-      } else if (std::ranges::count(holders, node) != 0) {
+        if (algo::count(holders, node) != 0) groups_["spare-node"] = {node};
+      } else if (algo::count(holders, node) != 0) {
         members_.push_back(node);
       }
     }
     const auto serves = [&](NodeId node) {
       return story_.via.starts_with("node-") ? to_name(node) == story_.via
-                                             : std::ranges::count(servers, node) != 0;
+                                             : algo::count(servers, node) != 0;
     };
-    has_other_servers_ = std::ranges::none_of(members_, serves);
+    has_other_servers_ = algo::none_of(members_, serves);
     if (members_.empty()) return;
     // The last node is the one that stories cut off and write to, so it has to take requests.
     std::ranges::stable_partition(members_, std::not_fn(serves));
@@ -190,7 +190,7 @@ class Fitter {
       }
     }
     const auto has_trigger = [](const Tree& step) {
-      return std::ranges::any_of(step.entries, is_trigger, &Entry::key);
+      return algo::any_of(step.entries, is_trigger, &Entry::key);
     };
     // By the time at which faults may begin, the cluster has formed.
     if (!out.items.empty() && out.items.front().is_map() && !has_trigger(out.items.front()))
@@ -208,7 +208,7 @@ class Fitter {
 
   // The primary plays the part through which the story mostly writes.
   void place_primary(const Tree& timeline) {
-    const auto primary = std::ranges::find(members_, nemesis_.primary);
+    const auto primary = algo::find(members_, nemesis_.primary);
     if (changes_through(timeline, "last-node") > changes_through(timeline, "first-node")) {
       std::rotate(primary, primary + 1, members_.end());
     } else {
@@ -227,8 +227,7 @@ class Fitter {
       if (fault == "client-pause" || fault == "lost-replies") continue;
       const Tree* const change = changes == nullptr ? nullptr : changes->find(fault);
       const auto is_rate = [](const Entry& each) { return same_name(each.key, "every"); };
-      if (change != nullptr &&
-          (!change->is_map() || !std::ranges::all_of(change->entries, is_rate)))
+      if (change != nullptr && (!change->is_map() || !algo::all_of(change->entries, is_rate)))
         return omitted("not-tolerated", "`nemesis.faults` changes `" + fault + "`",
                        "remove that entry");
       if (find_named(nemesis_.faults, fault) == nullptr) {
@@ -248,7 +247,7 @@ class Fitter {
   std::vector<Tree> items_of(const Tree& over) {
     constexpr std::int64_t kTimesMax = 100;
     if (groups_.contains(over.text)) return names_tree(groups_.at(over.text), over.mark).items;
-    const bool is_list = over.is_list() && std::ranges::all_of(over.items, &Tree::is_scalar);
+    const bool is_list = over.is_list() && algo::all_of(over.items, &Tree::is_scalar);
     const std::int64_t times =
         is_list ? std::ssize(over.items) : parse_integer(over.text).value_or(0);
     if (times < 1 || times > kTimesMax) {
@@ -280,7 +279,7 @@ class Fitter {
       replace_in_text(copy, "each-turn", "turn" + number);
       replace_in_text(copy, "each-value", items[turn].text);
       const auto node =
-          std::ranges::find(members_, items[turn].text, [](NodeId id) { return to_name(id); });
+          algo::find(members_, items[turn].text, [](NodeId id) { return to_name(id); });
       if (node != members_.end() || is_over_nodes)
         replace_in_text(copy, "each-node", items[turn].text);
       if (node != members_.end()) {
@@ -303,7 +302,7 @@ class Fitter {
     const Tree* const ended = step.find("end");
     Story own;
     if (const Tree* const needs = step.find("needs")) read_needs(in_, *needs, own);
-    const bool needs_minority = std::ranges::count(own.needs, "redundancy-returns") != 0;
+    const bool needs_minority = algo::count(own.needs, "redundancy-returns") != 0;
     if (unmet(own.needs) || (needs_minority && members_.size() < 3) ||
         (step.find("delete") != nullptr && !can_delete()) ||
         (step.find("partition") != nullptr && lasting_nodes(schedule_.cluster).size() == 1) ||
@@ -317,7 +316,7 @@ class Fitter {
       name_nodes(entry.value);
       if (same_name(entry.key, "workload") || find_named(kOperationKeys, entry.key) != nullptr)
         fit_load(entry, step.find("client") != nullptr,
-                 needs_minority || std::ranges::count(own.needs, "writes-resume") != 0);
+                 needs_minority || algo::count(own.needs, "writes-resume") != 0);
       if (entry.key == "after" || entry.key == "wait" || entry.key == "for") fit_wait(entry);
     }
     return true;
@@ -347,7 +346,7 @@ class Fitter {
     const SystemSpec* const spec = spec_of(system);
     return nemesis_.deletes &&
            (spec == nullptr ||
-            (std::ranges::count(spec->operations, OperationKind::remove) != 0 &&
+            (algo::count(spec->operations, OperationKind::remove) != 0 &&
              (spec->lacks == nullptr || spec->lacks(system, OperationKind::remove).empty())));
   }
 
@@ -408,10 +407,10 @@ class Fitter {
   const Nemesis& nemesis_;
   Story& story_;
   std::vector<NodeId> members_;  // They start with the run, and hold data.
-  std::map<std::string, std::vector<NodeId>> groups_;
-  std::set<std::string> non_servers_;
+  TreeMap<std::string, std::vector<NodeId>> groups_;
+  TreeSet<std::string> non_servers_;
   bool has_other_servers_ = false;  // Clients go through nodes that hold no data, such as proxies.
-  std::set<std::string> dropped_;   // labels
+  TreeSet<std::string> dropped_;    // labels
 };
 
 }  // namespace
@@ -467,18 +466,18 @@ void complete_story(Schedule& schedule, const Story& story, NodeId primary) {
   };
   for (const char* const name : {"no-stale-read-after-repair", "resources-are-bounded",
                                  "returns-to-normal", "writes-resume", "redundancy-returns"}) {
-    if (is_checked(name) && std::ranges::count(schedule.expect.vacuous, name) == 0)
+    if (is_checked(name) && algo::count(schedule.expect.vacuous, name) == 0)
       schedule.expect.vacuous.emplace_back(name);
   }
-  std::ranges::stable_sort(schedule.expect.vacuous);
+  algo::stable_sort(schedule.expect.vacuous);
   if (is_checked("acknowledged-writes-survive") && !is_checked("linearizable") &&
       !is_checked("last-reads-answered"))
     return;
-  std::set<Key> keys;
+  TreeSet<Key> keys;
   action::Operate read;
   read.kind = OperationKind::read;
   read.clients = schedule.cluster.clients;
-  std::set<NodeId> vias;
+  TreeSet<NodeId> vias;
   const auto add = [&](const auto& load) {
     for (const Key& key : load.keys) {
       if (keys.insert(key).second) read.keys.push_back(key);

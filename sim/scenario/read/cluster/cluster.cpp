@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/listing.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/fields.hpp"
 #include "sim/scenario/read/form_rows.hpp"
@@ -19,7 +20,7 @@ constexpr std::size_t kInitialEntriesMax = 10'000;
 
 // `node-1..node-4: VALUE` for consecutive nodes with one value.
 template <class T, class Write>
-Tree by_node_ranges(const std::map<NodeId, T>& values, Write write) {
+Tree by_node_ranges(const TreeMap<NodeId, T>& values, Write write) {
   Tree out = make_map({});
   for (auto first = values.begin(); first != values.end();) {
     auto last = first;

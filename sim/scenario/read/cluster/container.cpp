@@ -1,10 +1,12 @@
 // Reads and writes the keys in which the nodes of one role may differ, and `per-node`.
 
+#include "model/algo.hpp"
 #include "model/command_words.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/form_rows.hpp"
 #include "sim/scenario/read/values.hpp"
@@ -59,9 +61,9 @@ Tree files_tree(const Container& container) {
 }
 
 // A map from paths on the node, or a list of them, each of which then gets `of_item` or itself.
-std::map<std::string, std::string> read_places(ReadContext& in, const Tree& value,
-                                               const std::string& name, std::string_view of_item) {
-  std::map<std::string, std::string> out;
+TreeMap<std::string, std::string> read_places(ReadContext& in, const Tree& value,
+                                              const std::string& name, std::string_view of_item) {
+  TreeMap<std::string, std::string> out;
   const auto add = [&](std::string path, const Mark& mark, const std::string& content) {
     while (path.ends_with('/')) path.pop_back();
     if (!path.starts_with('/')) {
@@ -106,8 +108,8 @@ std::string read_host_name(ReadContext& in, const Tree& value, std::string_view 
   const auto is_allowed = [](char c) { return is_name_char(c) || c == '.'; };
   if (!name) {
     in.problems.add(value.mark, name.error());
-  } else if (value.is_scalar() && (name->empty() || name->size() > kHostNameMax ||
-                                   !std::ranges::all_of(*name, is_allowed))) {
+  } else if (value.is_scalar() &&
+             (name->empty() || name->size() > kHostNameMax || !algo::all_of(*name, is_allowed))) {
     wrong(in, value, key, "a host name of letters, digits, `-`, `_` and `.`");
   }
   return text;
@@ -123,9 +125,8 @@ void read_ip_address(ReadContext& in, const Tree& value, NodeVariant& out) {
   const auto is_byte = [](const std::string& part) {
     return std::to_string(parse_number<std::uint8_t>(part).value_or(0)) == part;
   };
-  if (std::ranges::count(out.address, '.') != 3 || parts.size() != 4 ||
-      !std::ranges::all_of(parts, is_byte) || parts[0] == "0" || parts[0] == "127" ||
-      parse_number<int>(parts[0]) >= 224) {
+  if (algo::count(out.address, '.') != 3 || parts.size() != 4 || !algo::all_of(parts, is_byte) ||
+      parts[0] == "0" || parts[0] == "127" || parse_number<int>(parts[0]) >= 224) {
     return wrong(in, value, "address", "the IPv4 address of a host, such as 172.20.0.2");
   }
   for (NodeId node(1); node.value <= in.schedule.cluster.nodes; node = node.next()) {
@@ -351,8 +352,8 @@ Tree variants_tree(const Deployment& deployment) {
 void check_containers(ReadContext& in, const Mark& mark) {
   const ClusterOptions& cluster = in.schedule.cluster;
   if (!in.problems.empty() || !has_setup_phase(cluster)) return;
-  std::map<NodeId, std::map<NodeId, StartCondition>> waiting;
-  std::set<std::string> addresses;
+  TreeMap<NodeId, TreeMap<NodeId, StartCondition>> waiting;
+  TreeSet<std::string> addresses;
   for (NodeId node(1); node.value <= cluster.nodes; node = node.next()) {
     const std::string& address = system_on(cluster, node).deployment.variant_of(node).address;
     if (!address.empty() && !addresses.insert(address).second)
@@ -368,9 +369,9 @@ void check_containers(ReadContext& in, const Mark& mark) {
     }
   }
   for (std::size_t before = 0; std::exchange(before, waiting.size()) != waiting.size();) {
-    std::erase_if(waiting, [&waiting](const auto& each) {
-      return std::ranges::none_of(each.second,
-                                  [&](const auto& other) { return waiting.contains(other.first); });
+    algo::erase_if(waiting, [&waiting](const auto& each) {
+      return algo::none_of(each.second,
+                           [&](const auto& other) { return waiting.contains(other.first); });
     });
   }
   if (waiting.empty()) return;

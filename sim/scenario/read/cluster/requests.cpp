@@ -1,8 +1,8 @@
 // Reads and writes requests to unmodified programs, and the settings of their protocols.
 //
-// Not here: whether the texts make sense (sim/hosting/real).
-#include <algorithm>
+// Not here: whether the texts make sense (sim/servers/host).
 
+#include "model/algo.hpp"
 #include "model/lookalikes.hpp"
 #include "model/text/strings.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
@@ -80,7 +80,7 @@ void read_headers(ReadContext& in, const Tree& value, RequestSpec& out) {
   if (is_none(value) || is_pick(value)) return;
   const auto add = [&](const Mark& mark, const std::string& name, std::string_view text) {
     const auto is_same = [&name](const auto& other) { return same_name(other.first, name); };
-    if (std::ranges::any_of(out.headers, is_same))
+    if (algo::any_of(out.headers, is_same))
       in.problems.add(mark, "`headers` has `" + name + "` twice", "join the values with commas");
     out.headers.emplace(name, text);
   };
@@ -108,7 +108,7 @@ void read_token(ReadContext& in, const Tree& value, RequestSpec& out) {
   out.token = text_of(in, value, "as");
   if (!value.is_scalar()) return;
   const auto fits = [](char c) { return (c >= 'a' && c <= 'z') || c == '_' || c == '-'; };
-  if (out.token.empty() || !std::ranges::all_of(out.token, fits)) {
+  if (out.token.empty() || !algo::all_of(out.token, fits)) {
     wrong(in, value, "as", "a name of lower-case letters, `-` and `_`");
   } else if (out.token == "key" || out.token == "value" || out.token == "old" ||
              out.token == "new") {
@@ -225,7 +225,7 @@ void read_functions(ReadContext& in, const Tree& map, Requests& out) {
     return wrong(in, map, "functions", "a map such as { add: \"redis :6379 SADD s {value}\" }");
   const std::vector<std::string> custom = custom_operations(in.file);
   for (const Entry& entry : map.entries) {
-    const bool is_custom = std::ranges::count(custom, normal_name(entry.key)) != 0;
+    const bool is_custom = algo::count(custom, normal_name(entry.key)) != 0;
     // No workload calls it.
     if (is_ignored(entry.key) && !is_custom && entry.value.find("custom") == nullptr) continue;
     RequestSpec spec = read_request(in, entry.value, "functions." + entry.key, kFunctionForm);
@@ -360,7 +360,7 @@ RequestSpec read_request(ReadContext& in, const Tree& value, const std::string& 
     return out;
   }
   const auto is_other = [&others](const std::string& key) {
-    return std::ranges::count(others, normal_name(key)) != 0;
+    return algo::count(others, normal_name(key)) != 0;
   };
   const std::size_t problems = in.problems.size();
   for (const Entry& entry : value.entries) {

@@ -1,11 +1,12 @@
 // Reads and writes `cluster.roles` and `cluster.setup`.
 #include "model/roles.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/command_words.hpp"
 #include "model/system.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/merge/request_value.hpp"
 #include "sim/scenario/merge/system_value.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
@@ -22,12 +23,12 @@ constexpr std::uint32_t kRoleNodesMax = 10'000;
 bool is_role_name(std::string_view name) {
   const auto is_letter = [](char c) { return c >= 'a' && c <= 'z'; };
   return !name.empty() && is_letter(name.front()) && !is_builtin_placeholder(name) &&
-         std::ranges::all_of(name, [&](char c) { return is_letter(c) || c == '-' || c == '_'; });
+         algo::all_of(name, [&](char c) { return is_letter(c) || c == '-' || c == '_'; });
 }
 
 bool has_requests(const Tree& system) {
   constexpr std::string_view kKeys[] = {"read", "write", "remove", "functions", "client", "driver"};
-  return std::ranges::any_of(kKeys, [&system](std::string_view key) {
+  return algo::any_of(kKeys, [&system](std::string_view key) {
     const Tree* const value = system.find(key);
     return value != nullptr && value->text != "none";
   });
@@ -93,14 +94,14 @@ std::vector<Tree> read_role_sizes(ReadContext& in, const Tree& roles, const Tree
 
 void check_roles(ReadContext& in, const Tree& roles, const std::vector<Tree>& systems) {
   ClusterOptions& out = in.schedule.cluster;
-  const auto serving = std::ranges::find(out.roles, true, &Role::serves);
+  const auto serving = algo::find(out.roles, true, &Role::serves);
   if (serving != out.roles.end()) out.system = serving->system;
   if (!in.problems.empty()) return;
   if (serving == out.roles.end()) in.problems.add(roles.mark, "no role serves clients");
-  if (std::ranges::none_of(out.roles, &Role::holds_data)) {
+  if (algo::none_of(out.roles, &Role::holds_data)) {
     in.problems.add(roles.mark, "no role holds data");
   }
-  const bool replica_leads = std::ranges::any_of(out.roles, [](const Role& role) {
+  const bool replica_leads = algo::any_of(out.roles, [](const Role& role) {
     return role.holds_data && !role.system.deployment.leader.empty();
   });
   for (std::size_t i = 0; i < systems.size(); ++i) {
@@ -139,7 +140,7 @@ void read_roles(ReadContext& in, const Tree& cluster, const Tree& roles) {
     in.is_cluster_known = false;
     return;
   }
-  std::map<std::string, std::vector<NodeId>> members;
+  TreeMap<std::string, std::vector<NodeId>> members;
   std::uint32_t nodes = 0;
   for (const Role& role : out.roles) {
     for (std::uint32_t n = 1; n <= (role.founders == 0 ? role.nodes : role.founders); ++n) {
@@ -157,7 +158,7 @@ void read_roles(ReadContext& in, const Tree& cluster, const Tree& roles) {
                     "with roles, `initial-members` belongs in each role");
   }
   out.nodes = nodes;
-  const bool has_requests = std::ranges::any_of(systems, role_keys::has_requests);
+  const bool has_requests = algo::any_of(systems, role_keys::has_requests);
   for (std::size_t i = 0; i < systems.size(); ++i) {
     Role& role = out.roles[i];
     if (roles.find(role.name)->find("serves") == nullptr) {
@@ -242,7 +243,7 @@ void read_systems(ReadContext& in, const Tree& cluster) {
 
 void check_role(ReadContext& in, const Mark& mark, const std::string& name) {
   const std::vector<Role>& roles = in.schedule.cluster.roles;
-  if (!in.is_cluster_known || std::ranges::count(roles, name, &Role::name) != 0) return;
+  if (!in.is_cluster_known || algo::count(roles, name, &Role::name) != 0) return;
   in.problems.add(
       mark, "there is no role `" + name + "`",
       roles.empty() ? "the cluster has no `roles`" : known_hint(name, known_keys(roles)));

@@ -1,6 +1,7 @@
 // `cluster.system`: what runs on the nodes, and what else a file may say of it.
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/outside.hpp"
 #include "model/system.hpp"
@@ -52,8 +53,8 @@ Mark mark_of_problem(const Tree& system, std::string_view says, const Mark& fall
   const Mark* out = &fallback;
   const Tree* map = &system;
   for (const std::string& key : split_at(std::string(says.substr(1, says.find('`', 1) - 1)), ".")) {
-    const auto entry = std::ranges::find_if(
-        map->entries, [&key](const Entry& each) { return same_name(each.key, key); });
+    const auto entry =
+        algo::find_if(map->entries, [&key](const Entry& each) { return same_name(each.key, key); });
     if (entry == map->entries.end()) break;
     out = &entry->mark;
     map = &entry->value;
@@ -70,11 +71,15 @@ void read_system(ReadContext& in, const Tree& value) {
       system.find("command") == nullptr) {
     *program = make_scalar("none", program->mark);
   }
-  const std::vector<std::string> known = names_of(in.vocabulary.systems);
+  const auto reject = [&in](const Mark& mark, const std::string& name) {
+    // In a map, the first key may be any parameter, so no name counts as a misspelling.
+    report_unknown_plugin(in.vocabulary, "system", name, {});
+    in.problems.add(mark, "unknown system `" + name + "`",
+                    known_hint(name, names_of(in.vocabulary.systems)));
+  };
   if (!system.is_map() || system.entries.empty() || is_pick(system)) {
     if (system.is_scalar()) {
-      in.problems.add(value.mark, "unknown system `" + value.text + "`",
-                      known_hint(value.text, known));
+      reject(value.mark, value.text);
     } else {
       wrong(in, value, "system", "the name of a system, or a map of it to its parameters");
     }
@@ -82,10 +87,7 @@ void read_system(ReadContext& in, const Tree& value) {
   }
   const Entry& named = system.entries.front();
   const Vocabulary::Plugin* const plugin = find_plugin(in.vocabulary.systems, named.key);
-  if (plugin == nullptr) {
-    in.problems.add(named.mark, "unknown system `" + named.key + "`", known_hint(named.key, known));
-    return;
-  }
+  if (plugin == nullptr) return reject(named.mark, named.key);
   Tree params = make_map({}, system.mark);
   const Tree* settings = nullptr;
   Tree deployment = make_map({}, system.mark);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/params.hpp"
 #include "sim/scenario/merge/load.hpp"
 #include "sim/scenario/parse/builtin.hpp"
@@ -17,11 +18,11 @@ namespace system_file {
 namespace {
 
 void remove_builtin_settings(Tree& file) {
-  std::erase_if(file.entries, [](const Entry& each) {
+  algo::erase_if(file.entries, [](const Entry& each) {
     return same_name(each.key, "sync") || is_of_builtin_node("", each.key);
   });
   for (Entry& section : file.entries) {
-    std::erase_if(section.value.entries, [&section](const Entry& each) {
+    algo::erase_if(section.value.entries, [&section](const Entry& each) {
       return is_of_builtin_node(normal_name(section.key), each.key);
     });
   }
@@ -141,8 +142,8 @@ std::vector<Override> use_system_file(Tree& file, std::vector<Override> override
                : file_beside(folder_of(file.mark), each.value);
   }
   if (!is_system_file(name.text)) return overrides;
-  std::erase_if(overrides,
-                [](const Override& each) { return same_name(each.path, "cluster.system"); });
+  algo::erase_if(overrides,
+                 [](const Override& each) { return same_name(each.path, "cluster.system"); });
   const std::optional<std::string> text = read_file(path, name.mark, problems);
   if (!text) return overrides;
   LoadedFile other = load_file(path, *text, vocabulary, {.is_base = true}, problems);

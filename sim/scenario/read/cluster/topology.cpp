@@ -1,10 +1,11 @@
 // Reads and writes the `topology` section: nested sites, and the links between them.
 #include <algorithm>
-#include <map>
 #include <numeric>
 
+#include "model/algo.hpp"
 #include "model/distribution.hpp"
 #include "model/lookalikes.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/read/cluster/cluster.hpp"
 #include "sim/scenario/read/form_rows.hpp"
 #include "sim/scenario/read/values.hpp"
@@ -16,10 +17,10 @@ namespace {
 
 using Site = TopologyOptions::Site;
 using Link = TopologyOptions::Link;
-using SiteOfHost = std::map<Address, std::string>;
+using SiteOfHost = TreeMap<Address, std::string>;
 
 std::optional<std::size_t> index_of(const std::vector<Site>& sites, std::string_view name) {
-  const auto at = std::ranges::find(sites, name, &Site::name);
+  const auto at = algo::find(sites, name, &Site::name);
   if (at == sites.end()) return std::nullopt;
   return static_cast<std::size_t>(at - sites.begin());
 }
@@ -50,7 +51,7 @@ Groups joined_for_free(const TopologyOptions& topology) {
   for (std::size_t s = 0; s < topology.sites.size(); ++s) {
     const Site& site = topology.sites[s];
     const auto holder = index_of(topology.sites, site.within);
-    const bool declared = std::ranges::any_of(
+    const bool declared = algo::any_of(
         topology.links, [&](const Link& link) { return joins(link, site.name, site.within); });
     if (holder && !declared) out.join(s, *holder);
   }
@@ -65,7 +66,7 @@ std::string name_of(TopologyOptions::Kind kind) {
 template <bool Clients>
 Tree hosts_tree(const Site& site) {
   std::vector<Address> hosts = site.hosts;
-  std::erase_if(hosts, [](Address host) { return is_client(host) != Clients; });
+  algo::erase_if(hosts, [](Address host) { return is_client(host) != Clients; });
   Tree out = make_list({});
   for (std::size_t i = 0; i < hosts.size();) {
     std::size_t last = i;

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
 namespace rejoin::sim {
@@ -14,7 +14,7 @@ namespace rejoin::sim {
 struct Held {
   MonotonicTime from{};
   MonotonicTime until = kForever;
-  std::set<NodeId> nodes{};
+  TreeSet<NodeId> nodes{};
   std::uint32_t roving = 0;
   std::string untimed{};  // the label of its step, if that ends, but at an unknown time
 };

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "model/roles.hpp"
 #include "model/selector.hpp"
+#include "model/tree_map.hpp"
 
 namespace rejoin::sim {
 
@@ -11,7 +13,7 @@ namespace {
 
 // One set of hosts.
 struct Group {
-  std::set<NodeId> nodes{};
+  TreeSet<NodeId> nodes{};
   std::uint32_t drawn = 0;  // by the nemesis, at least
   std::uint32_t roving = 0;
   bool many = false;
@@ -22,7 +24,7 @@ struct Group {
   }
 };
 
-void add_site(const std::string& name, const Schedule& schedule, std::set<NodeId>& out) {
+void add_site(const std::string& name, const Schedule& schedule, TreeSet<NodeId>& out) {
   for (const TopologyOptions::Site& site : schedule.topology.sites) {
     if (normal_name(site.name) == normal_name(name)) {
       for (const Address host : site.hosts) {
@@ -82,7 +84,7 @@ void add(const Selector& selector, const Schedule& schedule, Group& out) {
 NodesHit hit_by(std::vector<Group> groups, bool sets, const Schedule& schedule) {
   const std::vector<NodeId> all = lasting_nodes(schedule.cluster);
   const auto nodes = static_cast<std::uint32_t>(all.size());
-  std::set<NodeId> named;
+  TreeSet<NodeId> named;
   std::uint32_t unnamed = 0;
   for (const Group& group : groups) {
     named.insert(group.nodes.begin(), group.nodes.end());
@@ -136,7 +138,7 @@ std::vector<NodeId> chosen(const Selector& selector, const std::vector<NodeId>& 
     case Kind::majority: {
       // The complement of the minority of the same key.
       const std::vector<NodeId> rest = anyone ? draw_nodes(pool, half, key) : pool;
-      std::erase_if(all, [&](NodeId node) { return std::ranges::count(rest, node) != 0; });
+      algo::erase_if(all, [&](NodeId node) { return algo::count(rest, node) != 0; });
       return all;
     }
     default:
@@ -195,8 +197,8 @@ Tree name_hosts(const Tree& value, const std::vector<NodeId>& pool, const Schedu
 Tree name_hosts_with(NodeId wanted, const Tree& value, const std::vector<NodeId>& pool,
                      const Schedule& schedule, const DrawKey& key) {
   constexpr std::size_t kTriesMax = 256;
-  const bool can = !wanted.is_none() && draws_hosts(value) &&
-                   std::find(pool.begin(), pool.end(), wanted) != pool.end();
+  const bool can =
+      !wanted.is_none() && draws_hosts(value) && algo::find(pool, wanted) != pool.end();
   DrawKey other = key;
   for (std::size_t i = 0; can && i < kTriesMax; ++i) {
     Tree named = name_hosts(value, pool, schedule, other);
@@ -207,7 +209,7 @@ Tree name_hosts_with(NodeId wanted, const Tree& value, const std::vector<NodeId>
 }
 
 bool draws_hosts(const Tree& value) {
-  if (value.is_list()) return std::any_of(value.items.begin(), value.items.end(), draws_hosts);
+  if (value.is_list()) return algo::any_of(value.items, draws_hosts);
   using Kind = Selector::Kind;
   const auto selector = parse_selector(value.text);
   return selector && (selector->kind == Kind::random || selector->kind == Kind::minority ||

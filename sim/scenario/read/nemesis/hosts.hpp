@@ -2,17 +2,17 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 #include <vector>
 
 #include "model/random.hpp"
 #include "model/schedule.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/tree.hpp"
 
 namespace rejoin::sim {
 
 struct NodesHit {
-  std::set<NodeId> nodes{};  // who are known by name
+  TreeSet<NodeId> nodes{};   // who are known by name
   std::uint32_t roving = 0;  // how many more are known only at run time: the leader, an owner
   std::uint32_t least = 0;   // how many it hits whoever is drawn; a node too many is too many
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "sim/scenario/read/nemesis/omissions.hpp"
 
 namespace rejoin::sim {
@@ -138,7 +139,7 @@ TimeSlot fault_window(MonotonicTime from, Duration length, const std::vector<Hel
   }
   if (least == 0s) return window;
   std::vector<Held> outages = held;
-  std::ranges::stable_sort(outages, {}, &Held::from);
+  algo::stable_sort(outages, {}, &Held::from);
   TimeSlot out = window;
   for (const Held& each : outages) {
     const MonotonicTime back = each.until == kForever ? kForever : each.until + nemesis.rest.min;
@@ -156,7 +157,7 @@ bool LongOutages::admit(const NemesisFault& fault, const NodesHit& victims, Time
     return victims.roving != 0 || other.victims.roving != 0 ||
            std::ranges::find_first_of(victims.nodes, other.victims.nodes) != victims.nodes.end();
   };
-  if (std::ranges::any_of(outages_, collides) && affects_processes(fault)) return false;
+  if (algo::any_of(outages_, collides) && affects_processes(fault)) return false;
   if (is_long_host_outage(fault) && !fault.when) outages_.push_back({victims, time});
   return true;
 }

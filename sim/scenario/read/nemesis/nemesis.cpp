@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/distribution.hpp"
 #include "model/params.hpp"
 #include "model/roles.hpp"
@@ -54,7 +55,7 @@ void remark(Tree& tree, const Mark& mark) {
 }
 
 bool names_leader(const Tree& tree) {
-  return tree.text == "leader" || std::ranges::any_of(tree.items, names_leader);
+  return tree.text == "leader" || algo::any_of(tree.items, names_leader);
 }
 
 // What a preset means: a class of faults, or a property.
@@ -108,7 +109,7 @@ class Reader {
     failed_ |= !problems_.empty();
     check(section);
     if (failed_) return std::nullopt;
-    std::ranges::stable_sort(out_.faults, {}, &NemesisFault::name);
+    algo::stable_sort(out_.faults, {}, &NemesisFault::name);
     return std::move(out_);
   }
 
@@ -133,7 +134,7 @@ class Reader {
   void read_presets(const Tree& presets) {
     for (const Tree& item : one_or_many(presets)) {
       const std::string name = item.is_scalar() ? normal_name(item.text) : "";
-      if (std::ranges::find(kNemesisPresets, name) != kNemesisPresets.end()) {
+      if (algo::find(kNemesisPresets, name) != kNemesisPresets.end()) {
         add_preset(name, item.mark);
       } else if (item.is_scalar()) {
         complain(item.mark, "unknown preset `" + item.text + "`",
@@ -173,14 +174,14 @@ class Reader {
   }
 
   [[nodiscard]] bool has_class_of(const std::string& fault) const {
-    return std::ranges::any_of(out_.requests, [&fault](const TestRequest& each) {
-      return each.kind == RequestKind::fault_class && std::ranges::count(each.parts, fault) != 0;
+    return algo::any_of(out_.requests, [&fault](const TestRequest& each) {
+      return each.kind == RequestKind::fault_class && algo::count(each.parts, fault) != 0;
     });
   }
 
   void forget(const std::string& name) {
-    std::erase_if(out_.faults, [&](const NemesisFault& each) { return each.name == name; });
-    std::erase_if(out_.requests, [&](const TestRequest& each) {
+    algo::erase_if(out_.faults, [&](const NemesisFault& each) { return each.name == name; });
+    algo::erase_if(out_.requests, [&](const TestRequest& each) {
       return each.kind == RequestKind::fault && each.name == name;
     });
   }
@@ -207,7 +208,7 @@ class Reader {
                                        problems_);
       if (!tree) return false;
       if (is_pick(*tree) && hides_leader())
-        std::erase_if(tree->entries[0].value.items, names_leader);
+        algo::erase_if(tree->entries[0].value.items, names_leader);
       remark(*tree, fault.mark);
       set_value(fault, std::string(value.param), *tree);
     }
@@ -328,7 +329,7 @@ class Reader {
     const ParamSpec* const spec = find_named(fault.plugin->params, param);
     const bool literal = spec == nullptr || spec->type == ParamType::duration_range ||
                          spec->type == ParamType::latency || spec->type == ParamType::text;
-    std::erase_if(fault.values, [&](const auto& each) { return each.param == param; });
+    algo::erase_if(fault.values, [&](const auto& each) { return each.param == param; });
     std::optional<Alternatives> draw;
     if (value.is_scalar() && (value.text == "any-site" || value.text == "any-link")) {
       draw = places(value);
@@ -366,11 +367,11 @@ class Reader {
   void check_fault(const NemesisFault& fault, const Entry& entry) {
     for (const ParamSpec& spec : fault.plugin->params) {
       if (!spec.fallback.empty()) continue;
-      if (std::ranges::count(fault.values, spec.name, &NemesisFault::Value::param) != 0) continue;
+      if (algo::count(fault.values, spec.name, &NemesisFault::Value::param) != 0) continue;
       complain(entry.mark, "`" + fault.name + "` needs `" + std::string(spec.name) +
                                "`: " + std::string(spec.help));
     }
-    const bool placed = std::ranges::all_of(
+    const bool placed = algo::all_of(
         fault.values, [](const NemesisFault::Value& value) { return value.draw.count != 0; });
     if (!placed) {
       complain(

@@ -1,7 +1,8 @@
 // The `nemesis` section as part of a file: its steps join the timeline, and what a hostile world
 // asks of the end of a run is the default.
-#include <algorithm>
 
+#include "sim/scenario/read/nemesis/section.hpp"
+#include "model/algo.hpp"
 #include "model/diagnosis_kinds.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
@@ -11,7 +12,6 @@
 #include "sim/scenario/read/nemesis/hosts.hpp"
 #include "sim/scenario/read/nemesis/lengths.hpp"
 #include "sim/scenario/read/nemesis/nemesis.hpp"
-#include "sim/scenario/read/nemesis/section.hpp"
 #include "sim/scenario/read/nemesis/tolerances.hpp"
 #include "sim/scenario/read/values.hpp"
 
@@ -27,7 +27,7 @@ void check_rounds(ReadContext& in, const Tree& section, Nemesis& nemesis) {
   const Tree* const incidents = in.file.find("incidents");
   const bool has_checkup =
       in.file.find("checkup") != nullptr ||
-      (incidents != nullptr && std::ranges::any_of(incidents->entries, is_of_checkup));
+      (incidents != nullptr && algo::any_of(incidents->entries, is_of_checkup));
   if (!has_checkup && section.find("rounds") == nullptr)
     reject("primary", "is for `rounds` or a checkup", "add `incidents: standard`, or remove it");
   if (section.find("rounds") == nullptr) {
@@ -61,7 +61,7 @@ void check_rounds(ReadContext& in, const Tree& section, Nemesis& nemesis) {
                       "the test needs requests, but `cluster.system` does not say " + lacks(kind));
   }
   const bool can_delete = lacks(OperationKind::remove).empty() &&
-                          std::ranges::count(spec->operations, OperationKind::remove) != 0;
+                          algo::count(spec->operations, OperationKind::remove) != 0;
   if (can_delete || !std::exchange(nemesis.deletes, false)) return;
   reject("deletes", "needs a system that can delete", "add `cluster.system.remove`, or remove it");
   nemesis.requests.push_back(
@@ -158,7 +158,7 @@ bool may_last(const NemesisFault& fault, const Schedule& schedule) {
   };
   return fault.plugin->traits.is_outage && fault.lasts && !fault.when && !spec.out.empty() &&
          spec.after == NemesisSpec::After::nothing && !may_destroy(*fault.plugin) &&
-         std::ranges::any_of(fault.values, may_hit_minority);
+         algo::any_of(fault.values, may_hit_minority);
 }
 
 std::optional<Nemesis> read_nemesis_section(ReadContext& in) {
@@ -187,7 +187,7 @@ std::optional<Nemesis> read_nemesis_section(ReadContext& in) {
   std::optional<Nemesis> nemesis =
       read_nemesis(*section, std::move(scalars), in.vocabulary, in.schedule, in.problems);
   if (!nemesis) return std::nullopt;
-  if (nemesis->lasting != Share{} && std::ranges::none_of(nemesis->faults, [&in](const auto& each) {
+  if (nemesis->lasting != Share{} && algo::none_of(nemesis->faults, [&in](const auto& each) {
         return may_last(each, in.schedule);
       })) {
     // This is no error, because `--set` and `extends` may take a built-in search to such a cluster.
@@ -202,7 +202,7 @@ std::optional<Nemesis> read_nemesis_section(ReadContext& in) {
          .is_named = true});
   }
   const auto is_crash = [](const NemesisFault& each) { return each.plugin->nemesis.can_be_aimed; };
-  if (section->find("aim") != nullptr && std::ranges::none_of(nemesis->faults, is_crash))
+  if (section->find("aim") != nullptr && algo::none_of(nemesis->faults, is_crash))
     in.warnings.push_back({"nothing-to-aim", "`nemesis.aim` has no effect without a `crash`"});
   const Tree* const limits = in.file.find("limits");
   const auto given = [&](std::string_view key) {
@@ -210,8 +210,7 @@ std::optional<Nemesis> read_nemesis_section(ReadContext& in) {
   };
   if (!given("must-recover")) in.schedule.limits.core = {{.kind = Selector::Kind::nodes}};
   const bool unbounded = nemesis->mode == Nemesis::Mode::unbounded;
-  if (nemesis->mode == Nemesis::Mode::bounded &&
-      std::ranges::any_of(nemesis->faults, needs_window)) {
+  if (nemesis->mode == Nemesis::Mode::bounded && algo::any_of(nemesis->faults, needs_window)) {
     for (const Held& held : held_by_timeline(in.schedule, in.vocabulary)) {
       if (held.untimed.empty() || held.from >= nemesis->until) continue;
       in.warnings.push_back({"untimed-fault",

@@ -1,7 +1,8 @@
 #include "sim/scenario/read/nemesis/tolerances.hpp"
-#include <map>
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/roles.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/yaml.hpp"
 #include "sim/scenario/read/nemesis/hosts.hpp"
 
@@ -114,7 +115,7 @@ void apply_change(Tree& all, const Entry& change, const Vocabulary& vocabulary,
 
 std::vector<NodeId> replicas_of(const Schedule& schedule, bool are_initial) {
   std::vector<NodeId> out = nodes_that(schedule.cluster, &Role::holds_data);
-  std::erase_if(
+  algo::erase_if(
       out, [&](NodeId node) { return is_initial_member(schedule.cluster, node) != are_initial; });
   return out;
 }
@@ -211,7 +212,7 @@ Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary&
     }
     if (find_named(requests, row->name) != nullptr) continue;
     // Each story and each seed reads the nemesis again.
-    static std::map<const ToleranceSpec*, Tree> parsed;
+    static TreeMap<const ToleranceSpec*, Tree> parsed;
     const auto [known, is_new] = parsed.try_emplace(row);
     if (is_new)
       known->second = parse_yaml("tolerates", std::string(row->faults), problems).value_or(Tree());
@@ -238,8 +239,8 @@ Tree tolerated_faults(const Tree& classes, const Tree* faults, const Vocabulary&
   return out;
 }
 
-std::set<NodeId> named_minority(const std::vector<NemesisFault>& faults, const Schedule& schedule) {
-  std::set<NodeId> out;
+TreeSet<NodeId> named_minority(const std::vector<NemesisFault>& faults, const Schedule& schedule) {
+  TreeSet<NodeId> out;
   for (const NemesisFault& fault : faults) {
     if (!fault.is_of_minority) continue;
     for (const Tree& target : tolerating::targets_of(fault))

@@ -1,10 +1,10 @@
 // The classes of fault that a system may claim to tolerate: `nemesis.tolerates`.
 #pragma once
 
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+#include "model/tree_map.hpp"
 #include "sim/scenario/read/nemesis/nemesis.hpp"
 
 namespace rejoin::sim {
@@ -34,8 +34,8 @@ void make_room_for(const Tree& classes, Schedule& schedule);
                                     std::vector<TestRequest>& requests, Problems& problems);
 
 // The nodes that the faults with NemesisFault::is_of_minority name as their targets.
-[[nodiscard]] std::set<NodeId> named_minority(const std::vector<NemesisFault>& faults,
-                                              const Schedule& schedule);
+[[nodiscard]] TreeSet<NodeId> named_minority(const std::vector<NemesisFault>& faults,
+                                             const Schedule& schedule);
 
 // Why the fault cannot keep to one minority together with those of `nemesis`. Empty if it can.
 [[nodiscard]] std::string problem_of_minority(const NemesisFault& fault, const Nemesis& nemesis,

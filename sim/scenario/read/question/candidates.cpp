@@ -1,8 +1,8 @@
 #include "sim/scenario/read/question/candidates.hpp"
 
-#include <algorithm>
 #include <memory>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/merge/presets.hpp"
@@ -50,8 +50,8 @@ std::vector<Override> without_system(const Tree& file) {
 }  // namespace
 
 bool has_setting(const ComparisonQuestion::Candidate& candidate, std::string_view path) {
-  return std::ranges::any_of(candidate.overrides,
-                             [path](const Override& each) { return same_name(each.path, path); });
+  return algo::any_of(candidate.overrides,
+                      [path](const Override& each) { return same_name(each.path, path); });
 }
 
 std::string system_file_of(const ComparisonQuestion::Candidate& candidate) {
@@ -69,8 +69,7 @@ std::vector<bool> separate_settings(const Tree& file,
     return has_setting(each, "cluster.system") ||
            (!for_builtin.empty() && !has_setting(each, "sync") && !has_setting(each, "replicate"));
   };
-  if (std::ranges::all_of(candidates, is_external) || std::ranges::none_of(candidates, is_external))
-    return {};
+  if (algo::all_of(candidates, is_external) || algo::none_of(candidates, is_external)) return {};
   std::vector<bool> out;
   for (ComparisonQuestion::Candidate& each : candidates) {
     out.push_back(is_external(each));

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
 #include "sim/scenario/merge/pick.hpp"
 #include "sim/scenario/read/expect.hpp"
@@ -236,7 +237,7 @@ trigger::When read_moment(ReadContext& in, const Entry& entry) {
   }
   const auto* const when = std::get_if<trigger::When>(&event);
   if (when == nullptr) return {};
-  if (!std::ranges::all_of(when->who, measure_format::is_fixed)) {
+  if (!algo::all_of(when->who, measure_format::is_fixed)) {
     in.problems.add(entry.value.mark,
                     "`" + entry.key + "` cannot select nodes by a role, which may change",
                     "write node names or `any`, or the label of a step that waits for the event");
@@ -251,7 +252,7 @@ trigger::When read_moment(ReadContext& in, const Entry& entry) {
 
 std::string read_operating_step(ReadContext& in, const Entry& entry) {
   std::string label = read_label(in, entry.value, entry.key);
-  const auto step = std::ranges::find(in.schedule.timeline, label, &Step::label);
+  const auto step = algo::find(in.schedule.timeline, label, &Step::label);
   if (step != in.schedule.timeline.end() &&
       !std::holds_alternative<action::Operate>(step->action) &&
       !std::holds_alternative<action::Workload>(step->action)) {
@@ -314,8 +315,7 @@ const Form<Measurement> kMeasurementForm = {
      [](ReadContext& in, const Entry& entry, Measurement& out) {
        const Choices names(kPredictionNames.begin(), kPredictionNames.end());
        const auto name = read_as<std::string>(in, entry.value, "predict", ParamType::choice, names);
-       if (name)
-         out.prediction = static_cast<Prediction>(std::ranges::find(names, *name) - names.begin());
+       if (name) out.prediction = static_cast<Prediction>(algo::find(names, *name) - names.begin());
      }},
     {"expect", "targets",
      "Statistics over all trials, such as { mean: 430ms, p99: { at-most: 1s }, within: 3% }, or a "

@@ -1,5 +1,6 @@
 // `goal`, `candidates` and `conditions`: the question that a file puts to `rejoin compare`.
 #include "sim/scenario/read/question/question.hpp"
+#include "model/algo.hpp"
 #include "model/records/metrics.hpp"
 #include "model/text/strings.hpp"
 #include "sim/scenario/merge/incidents.hpp"
@@ -26,9 +27,9 @@ std::string override_text(const Tree& value) {
 
 bool is_question_key(std::string_view path) {
   const std::string_view first = path.substr(0, path.find('.'));
-  return std::ranges::any_of(std::array{"goal", "candidates", "conditions", "incidents", "incident",
-                                        "thresholds", "seed", "trials"},
-                             [first](const char* key) { return same_name(first, key); });
+  return algo::any_of(std::array{"goal", "candidates", "conditions", "incidents", "incident",
+                                 "thresholds", "seed", "trials"},
+                      [first](const char* key) { return same_name(first, key); });
 }
 
 // The override that makes a plugin's folder relative to the file. Otherwise it would be relative to
@@ -63,12 +64,11 @@ void add_folders(const Entry& setting, const Vocabulary& vocabulary, std::vector
   const Tree system = flat_system(setting.value, vocabulary);
   // Files whose candidates name paths in the working directory keep their meaning.
   const auto names_local_file = [](const Entry& entry) {
-    return std::ranges::any_of(split_at(entry.value.text, " "), [](const std::string& word) {
+    return algo::any_of(split_at(entry.value.text, " "), [](const std::string& word) {
       return !word.empty() && !word.starts_with('/') && is_on_disk(word);
     });
   };
-  if (has_folder(vocabulary.systems, system) &&
-      std::ranges::none_of(system.entries, names_local_file))
+  if (has_folder(vocabulary.systems, system) && algo::none_of(system.entries, names_local_file))
     add_folder("cluster.system", system, setting.mark, out);
 }
 
@@ -126,7 +126,7 @@ void read_requirements(ReadContext& in, const Entry& entry, Goal& out) {
     const auto metric = goal_metric(in, each.mark, each.key);
     if (!metric) continue;
     if (*metric == "failed_operations") out.needs_same_service = false;
-    std::erase_if(out.require, [&](const Requirement& other) {
+    algo::erase_if(out.require, [&](const Requirement& other) {
       return other.metric == *metric && other.is_default;
     });
     if (each.value.is_scalar() && each.value.text == "any") continue;
@@ -193,7 +193,7 @@ void read_conditions(ReadContext& in, const Tree& map, ComparisonQuestion& out) 
     condition.where = to_text(entry.mark);
     for (const Tree& item : entry.value.items) {
       std::string text = override_text(item);
-      if (std::ranges::count(condition.values, text) != 0) {
+      if (algo::count(condition.values, text) != 0) {
         in.problems.add(item.mark, "`" + entry.key + "` has `" + text + "` twice");
       }
       condition.values.push_back(std::move(text));

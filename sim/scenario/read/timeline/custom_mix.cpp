@@ -1,9 +1,9 @@
 // Reads and writes a `mix` of the user's own operations. sim/history/custom_mix.hpp has the form
 // in which a schedule holds it.
-#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/text/strings.hpp"
 #include "sim/scenario/merge/merge.hpp"
@@ -31,7 +31,7 @@ bool is_decimal(std::string_view text) {
 }
 
 bool is_name(std::string_view text) {
-  return !text.empty() && is_letter(text.front()) && std::ranges::all_of(text, is_name_char);
+  return !text.empty() && is_letter(text.front()) && algo::all_of(text, is_name_char);
 }
 
 std::string scalar_json(const Tree& value, Problems& problems) {
@@ -110,10 +110,10 @@ bool is_custom(const Tree& file, const Tree& workload) {
   const Tree* const mix = workload.find("mix");
   const Tree* const check = file.find("check");
   if (mix == nullptr || check == nullptr ||
-      std::ranges::none_of(one_or_many(*check), custom_input::names_checker))
+      algo::none_of(one_or_many(*check), custom_input::names_checker))
     return false;
   const std::vector<std::string> known = names_of(kMixKeys);
-  return std::ranges::any_of(mix->entries, [&known](const Entry& each) {
+  return algo::any_of(mix->entries, [&known](const Entry& each) {
     return find_named(kMixKeys, each.key) == nullptr && nearest_name(each.key, known).empty();
   });
 }

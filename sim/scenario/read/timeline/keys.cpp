@@ -2,12 +2,13 @@
 // like none of these is refused: it would be one key, and all the others would be missing.
 #include <algorithm>
 #include <array>
-#include <set>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/lookalikes.hpp"
 #include "model/text/strings.hpp"
+#include "model/tree_map.hpp"
 #include "sim/scenario/parse/hints/respell.hpp"
 #include "sim/scenario/parse/text.hpp"
 #include "sim/scenario/read/timeline/keys.hpp"
@@ -100,7 +101,7 @@ std::vector<std::string> items_of(const std::string& text) {
   std::vector<std::string> out;
   for (const std::string& part : split_at(text, separators)) {
     std::string item = plain(part);
-    std::erase_if(
+    algo::erase_if(
         item, [](char c) { return std::string_view("[](){}").find(c) != std::string_view::npos; });
     if (!item.empty() && item != "and" && item != "&") out.push_back(std::move(item));
   }
@@ -152,8 +153,8 @@ std::optional<std::pair<NumberedName, std::int64_t>> range_of(const std::string&
 // Whether it has characters that look like others: `key-٣`, but not a name in that script.
 bool is_odd(std::string_view key) {
   const std::string plain_key = with_plain_characters(key);
-  const bool has_letters = std::ranges::any_of(
-      plain_key, [](char c) { return (static_cast<unsigned char>(c) & 0x80U) != 0; });
+  const bool has_letters =
+      algo::any_of(plain_key, [](char c) { return (static_cast<unsigned char>(c) & 0x80U) != 0; });
   while (const auto odd = find_lookalike(key)) {
     if (!odd->of_script || !has_letters) return true;
     key.remove_prefix(odd->at + odd->bytes);
@@ -162,11 +163,11 @@ bool is_odd(std::string_view key) {
 }
 
 // In a list, YAML reads `key-1..key-1,000` as the range `key-1..key-1` and the key `000`.
-std::set<std::string> notes_on_thousands(const std::vector<Tree>& items) {
+TreeSet<std::string> notes_on_thousands(const std::vector<Tree>& items) {
   const auto is_group = [](const Tree& item) {
     return !item.quoted && item.text.size() == 3 && is_digits(item.text);
   };
-  std::set<std::string> out;
+  TreeSet<std::string> out;
   for (std::size_t at = 0; at + 1 < items.size(); ++at) {
     const Tree& head = items[at];
     const auto key = numbered_name(head.text);

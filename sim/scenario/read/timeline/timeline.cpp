@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/lookalikes.hpp"
 #include "sim/scenario/merge/merge.hpp"
 #include "sim/scenario/parse/hints/respell.hpp"
@@ -127,7 +128,7 @@ void unknown_action(ReadContext& in, const Entry& entry, const Tree& step) {
   std::string stray = hint_for_stray(entry);
   if (stray.empty()) stray = hint_for_true(entry.key);
   // `write:` above `keys: key-1`, in one column.
-  const auto empty = std::find_if(step.entries.begin(), step.entries.end(), [&](const Entry& each) {
+  const auto empty = algo::find_if(step.entries, [&](const Entry& each) {
     return &each != &entry && each.value.kind == Tree::Kind::null && is_known_action(in, each.key);
   });
   if (stray.empty() && empty != step.entries.end()) {

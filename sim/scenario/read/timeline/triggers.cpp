@@ -1,7 +1,7 @@
 // Reads and writes the trigger of a step.
-#include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/command_words.hpp"
 #include "model/roles.hpp"
@@ -145,8 +145,8 @@ void add_trigger(const Trigger& trigger, Tree& step) {
   if (when == nullptr) return;
   const bool counts = when->what == Awaited::committed_count;
   const Awaited what = counts ? Awaited::committed_index : when->what;  // one key is for both
-  const auto fact = std::find_if(kFactKeys.begin(), kFactKeys.end(),
-                                 [what](const FactKey& each) { return each.what == what; });
+  const auto fact =
+      algo::find_if(kFactKeys, [what](const FactKey& each) { return each.what == what; });
   CHECK_THAT(fact != kFactKeys.end());
   Tree value = who_tree(*when);
   if (fact->takes == "any") value = make_scalar("any");

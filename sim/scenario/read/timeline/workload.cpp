@@ -126,6 +126,7 @@ void read_model(ReadContext& in, const Tree& value, Workload& out) {
   const std::string& name = has_params ? value.entries.front().key : value.text;
   const Vocabulary::Plugin* const plugin = find_plugin(in.vocabulary.workloads, name);
   if (plugin == nullptr) {
+    report_unknown_plugin(in.vocabulary, "model", name, names_of(in.vocabulary.workloads));
     in.problems.add(value.mark, "unknown model `" + name + "`",
                     known_hint(name, names_of(in.vocabulary.workloads)));
     return;

@@ -21,6 +21,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/verdict/verdict.hpp"
 #include "sim/run/verify/canonical.hpp"
@@ -127,7 +128,7 @@ bool run_file(const fs::path& file, const std::string& name, const std::optional
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
   if (!words.empty() && words[0] == "replay-steps") {
-    const bool expectations = std::find(words.begin(), words.end(), "--no-expect") == words.end();
+    const bool expectations = algo::find(words, "--no-expect") == words.end();
     return sim::replay_steps(stdin, stdout, {.expectations = expectations}) ? 0 : kBadInput;
   }
   const auto asked = parse(words);

@@ -1,5 +1,6 @@
 // The mechanism `hinted-handoff`: what is kept, for how long, and how it reaches its owner. Nobody
 // coordinates here: tests keep hints as a coordinator would.
+#include "model/tree_map.hpp"
 #include "protocols/sync/hints/hint_log.hpp"
 #include "protocols/sync/hints/hint_messages.hpp"
 #include "tests/protocols/sync/harness.hpp"
@@ -11,7 +12,7 @@ using namespace sync_test;
 using sync_detail::HintDelivered;
 using sync_detail::HintDelivery;
 
-using Given = std::map<std::string, std::string>;
+using Given = TreeMap<std::string, std::string>;
 
 Setup handing_off(const Given& params = {}) {
   Setup setup;
@@ -81,7 +82,7 @@ TEST_CASE("hinted-handoff: an owner that is back gets what it missed, and the hi
   CHECK(cluster.node(1).coordination().hints->durable_sequence() >= *seq);
   cluster.back();
   cluster.run_for(1s);
-  CHECK(cluster.node(3).contents() == std::map<Key, Value>{{"a", "a@5"}, {"b", "(deleted)"}});
+  CHECK(cluster.node(3).contents() == TreeMap<Key, Value>{{"a", "a@5"}, {"b", "(deleted)"}});
   CHECK(cluster.ends() == std::vector<std::string>{"delivered", "delivered"});
   for (const auto& written : cluster.node(3).facts<fact::RecordWritten>()) {
     CHECK(written.cause == fact::WriteCause::repair);
@@ -190,7 +191,7 @@ TEST_CASE("hinted-handoff: the window bounds the outage, and the age of a hint")
   cluster.run_for(10s);  // by now `a` is too old, and `b` is not
   cluster.back();
   cluster.run_for(1s);
-  CHECK(cluster.node(3).contents() == std::map<Key, Value>{{"b", "b@2"}});
+  CHECK(cluster.node(3).contents() == TreeMap<Key, Value>{{"b", "b@2"}});
   CHECK(cluster.ends() ==
         std::vector<std::string>{"its owner has been away for longer than the window",
                                  "older than the window", "delivered"});

@@ -1,4 +1,5 @@
 // The mechanism `hook-copy`.
+#include "model/tree_map.hpp"
 #include "tests/protocols/sync/harness.hpp"
 
 namespace rejoin::hook_copy_test {
@@ -42,7 +43,7 @@ TEST_CASE("hook-copy overwrites a newer value that was written during the copy")
   move.run_for(500us);
   move.node(3).write(record("a", 30));
   move.run_for(1s);
-  CHECK(move.node(3).contents() == std::map<Key, Value>{{"a", "a@10"}});
+  CHECK(move.node(3).contents() == TreeMap<Key, Value>{{"a", "a@10"}});
 }
 
 TEST_CASE("hook-copy from all: the source that answers last wins, however old it is") {
@@ -55,7 +56,7 @@ TEST_CASE("hook-copy from all: the source that answers last wins, however old it
     return drop;
   };
   move.run_for(20s);
-  CHECK(move.node(3).contents() == std::map<Key, Value>{{"a", "a@10"}});
+  CHECK(move.node(3).contents() == TreeMap<Key, Value>{{"a", "a@10"}});
 }
 
 TEST_CASE("hook-copy does nothing for a node that returns to the partitions it had") {

@@ -1,6 +1,7 @@
 // The mechanism `merkle`: anti-entropy by Merkle trees.
 #include <algorithm>
 
+#include "model/tree_map.hpp"
 #include "tests/protocols/sync/comparing.hpp"
 
 namespace rejoin::merkle_test {
@@ -191,7 +192,7 @@ TEST_CASE("merkle: passes that cannot be paced so are refused with the reason") 
     const MechanismSpec& spec = *Mechanisms::find(name);
     NodeOptions options;
     options.store.versions = VersionScheme::timestamp;
-    const auto refusal = [&](std::map<std::string, std::string> params) {
+    const auto refusal = [&](TreeMap<std::string, std::string> params) {
       return spec.refuses(options, mechanism(name, std::move(params)).params);
     };
     CHECK(refusal({{"period", "1ms"}, {"concurrency", "4"}}).empty());

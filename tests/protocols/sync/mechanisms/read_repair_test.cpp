@@ -1,4 +1,5 @@
 // The mechanism `read-repair`: what it asks of the coordinator, and what it promises when.
+#include "model/tree_map.hpp"
 #include "protocols/sync/promises.hpp"
 #include "tests/protocols/sync/harness.hpp"
 
@@ -7,7 +8,7 @@ namespace {
 
 using namespace sync_test;
 
-ReadRepair wanted(const std::map<std::string, std::string>& params) {
+ReadRepair wanted(const TreeMap<std::string, std::string>& params) {
   Setup setup;
   setup.sync.mechanisms = {mechanism("read-repair", params)};
   Cluster cluster(setup);
@@ -21,7 +22,7 @@ ReadRepair wanted(const std::map<std::string, std::string>& params) {
 struct Under {
   NodeOptions options;
   ClientOptions client;
-  std::map<std::string, std::string> params;
+  TreeMap<std::string, std::string> params;
   bool direct_reads = false;
   bool clocks_agree = true;
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/tree_map.hpp"
 #include "tests/protocols/sync/harness.hpp"
 
 namespace rejoin::rejoin_sync_test {
@@ -10,7 +11,7 @@ namespace {
 
 using namespace sync_test;
 
-Setup with(VersionScheme versions, std::map<std::string, std::string> params) {
+Setup with(VersionScheme versions, TreeMap<std::string, std::string> params) {
   Setup setup;
   setup.versions = versions;
   setup.sync.mechanisms = {mechanism("rejoin-sync", std::move(params))};
@@ -71,7 +72,7 @@ TEST_CASE("rejoin-sync keeps a newer value that was written during the copy") {
   cluster.run_for(500us);
   cluster.node(3).write(record("a", 30));
   cluster.run_for(1s);
-  CHECK(cluster.node(3).contents() == std::map<Key, Value>{{"a", "a@30"}});
+  CHECK(cluster.node(3).contents() == TreeMap<Key, Value>{{"a", "a@30"}});
 }
 
 TEST_CASE("rejoin-sync without versions overwrites what was written during the copy") {
@@ -81,7 +82,7 @@ TEST_CASE("rejoin-sync without versions overwrites what was written during the c
   cluster.node(3).store().put(kOnly, unversioned("a", 30), MergeRule::overwrite,
                               fact::WriteCause::foreground);
   cluster.run_for(1s);
-  CHECK(cluster.node(3).contents() == std::map<Key, Value>{{"a", "a@10"}});
+  CHECK(cluster.node(3).contents() == TreeMap<Key, Value>{{"a", "a@10"}});
 }
 
 TEST_CASE("rejoin-sync: merging keeps what only this node has, wiping forgets it") {
@@ -182,21 +183,21 @@ std::vector<std::vector<Record>> any_contents() {
   return replicas;
 }
 
-std::map<Key, Value> newest_of(const std::vector<std::vector<Record>>& replicas) {
-  std::map<Key, Record> newest;
+TreeMap<Key, Value> newest_of(const std::vector<std::vector<Record>>& replicas) {
+  TreeMap<Key, Record> newest;
   for (const auto& records : replicas) {
     for (const Record& one : records) {
       const auto [at, fresh] = newest.try_emplace(one.key, one);
       if (!fresh && at->second.version < one.version) at->second = one;
     }
   }
-  std::map<Key, Value> out;
+  TreeMap<Key, Value> out;
   for (const auto& [key, one] : newest) out[key] = one.deleted ? "(deleted)" : one.value;
   return out;
 }
 
-std::map<Key, Value> merged(const std::vector<std::vector<Record>>& replicas,
-                            std::vector<NodeId> sources, int times) {
+TreeMap<Key, Value> merged(const std::vector<std::vector<Record>>& replicas,
+                           std::vector<NodeId> sources, int times) {
   Setup setup;
   setup.sync.fetch_chunk_bytes = 100;
   Cluster cluster(setup);
@@ -222,7 +223,7 @@ std::map<Key, Value> merged(const std::vector<std::vector<Record>>& replicas,
 TEST_CASE("a merge by version yields the newest of each key, in any order, any number of times") {
   CHECK(rc::check([] {
     const auto replicas = any_contents();
-    const std::map<Key, Value> expected = newest_of(replicas);
+    const TreeMap<Key, Value> expected = newest_of(replicas);
     RC_ASSERT(merged(replicas, nodes({1, 2}), 1) == expected);
     RC_ASSERT(merged(replicas, nodes({2, 1}), 1) == expected);
     RC_ASSERT(merged(replicas, nodes({1, 2}), 2) == expected);

@@ -1,4 +1,5 @@
 #include "sim/explore/compare/compare.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <signal.h>
@@ -6,8 +7,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <map>
-#include <set>
 #include <tuple>
 
 #include "model/mutant.hpp"
@@ -71,8 +70,8 @@ class Fates final : public TraceSink {
   }
 
   std::vector<std::pair<MonotonicTime, Sent>> order;
-  std::map<Sent, int> sent;
-  std::set<Sent> lost;
+  TreeMap<Sent, int> sent;
+  TreeSet<Sent> lost;
 
  private:
   static Sent key_of(Address from, Address to, const Tag& tag) {

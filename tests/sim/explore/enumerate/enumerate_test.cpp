@@ -6,12 +6,11 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <sstream>
 #include <thread>
 
+#include "model/tree_map.hpp"
 #include "tests/support/process.hpp"
 
 namespace rejoin::test::enumerate_test {
@@ -69,8 +68,8 @@ class Desk {
 
 // In how many schedules of the unreduced space each failure shows: by the word of votes.py, or else
 // by signature.
-std::map<std::string, int> outcomes(const Json& report) {
-  std::map<std::string, int> out;
+TreeMap<std::string, int> outcomes(const Json& report) {
+  TreeMap<std::string, int> out;
   for (const Json& failure : report["failures"]) {
     const std::string says = failure["says"];
     const std::size_t open = says.find('<');
@@ -103,7 +102,7 @@ TEST_CASE("crashes of four like voters give the binomial counts, with symmetry a
   const Json whole = desk.report(flags + " --no-symmetry");
   CHECK(whole["size_by_faults"] == Json{1, 4 * 2, 6 * 4});  // C(4, k) 2^k: before or after the send
   CHECK(outcomes(whole) ==
-        std::map<std::string, int>{{"vvvv", 1 + 4 + 6}, {"vvv", 4 + 6 * 2}, {"vv", 6}});
+        TreeMap<std::string, int>{{"vvvv", 1 + 4 + 6}, {"vvv", 4 + 6 * 2}, {"vv", 6}});
   const Json reduced = desk.report(flags);
   CHECK(reduced["size_by_faults"] == Json{1, 4 * 2, 3 * 4});
   CHECK(reduced["assumes_symmetry"] == true);
@@ -135,7 +134,7 @@ TEST_CASE("merged crash points fail exactly as often as the unreduced space does
 
 TEST_CASE("planted bugs are found, shrunk and replayed, in spaces that the sound node exhausts" *
           doctest::test_suite("extended")) {
-  const std::map<std::string, std::string> spaces = {
+  const TreeMap<std::string, std::string> spaces = {
       {"versions-dot-not-synced", "one-write --from write --faults 2"},
       {"sync-hint-not-durable", "one-hint --from write --crashes 1"},
       {"sync-repair-not-awaited", "two-reads --from first --reorders 2 --depth 2"}};

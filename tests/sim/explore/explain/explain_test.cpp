@@ -1,6 +1,7 @@
 // Fresh weather, the two searches against brute force, and what `rejoin explain` says of failures
 // whose causes are known because they were made so.
 #include "sim/explore/explain/explain.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
@@ -8,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/random.hpp"
-#include "sim/explore/explain/searches.hpp"
+#include "sim/rerun/searches.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/process.hpp"
@@ -135,7 +136,7 @@ TEST_CASE("explain prints one screen, and the full report with -v or --out text"
     return done.out + done.err;
   };
   const std::string summary = printed("-j1");
-  CHECK(std::ranges::count(summary, '\n') <= 35);
+  CHECK(algo::count(summary, '\n') <= 35);
   check_says(summary,
              {"fails with no-stale-read", "Cause: ", "step T1 causes", "node-3 crashes", "Next: "});
   const std::string full = printed("-v");

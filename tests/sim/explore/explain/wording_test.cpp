@@ -3,10 +3,13 @@
 
 #include <filesystem>
 
+#include "model/algo.hpp"
 #include "model/text/cause_text.hpp"
+#include "model/tree_map.hpp"
 #include "sim/explore/explain/explain.hpp"
-#include "sim/explore/explain/recording.hpp"
-#include "sim/explore/signature.hpp"
+#include "sim/rerun/recording.hpp"
+#include "sim/rerun/run_causes.hpp"
+#include "sim/rerun/signature.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -61,16 +64,16 @@ FailureCause without_quotes(FailureCause cause) {
   return cause;
 }
 
-std::map<std::string, FailureCause> causes_of(const Schedule& schedule, RunRecord record,
-                                              const Finisher& finish) {
+TreeMap<std::string, FailureCause> causes_of(const Schedule& schedule, RunRecord record,
+                                             const Finisher& finish) {
   add_causes(schedule, {}, record, finish);
-  std::map<std::string, FailureCause> out;
+  TreeMap<std::string, FailureCause> out;
   for (const auto& [key, cause] : record.cause_details) out[cause.failure] = without_quotes(cause);
   return out;
 }
 
 // Returns the kinds of links that it has compared.
-std::set<LinkKind> check_wording(const std::string& file) {
+TreeSet<LinkKind> check_wording(const std::string& file) {
   INFO(file);
   const Scenario scenario = load_scenario(file, linked_vocabulary()).value();
   Schedule schedule = scenario.materialise(scenario.seed()).value();
@@ -86,11 +89,11 @@ std::set<LinkKind> check_wording(const std::string& file) {
   CHECK(signatures_of(scrambled) == signatures_of(plain));
   const auto expected = causes_of(schedule, plain, {});
   CHECK(causes_of(schedule, scrambled, scramble_record) == expected);
-  std::set<LinkKind> kinds;
+  TreeSet<LinkKind> kinds;
   for (const Explanation::Failure& failure : summary_of(scrambled).failures) {
     const FailureCause& cause = expected.at(failure.name);
     const auto& all = scrambled.violations;
-    const auto violation = std::ranges::find(all, failure.name, &Violation::invariant);
+    const auto violation = algo::find(all, failure.name, &Violation::invariant);
     const FailureCause found =
         why::diagnose({schedule, scrambled, &log, &provenance, cause.minimal_sets, &told}, failure,
                       violation == all.end() ? nullptr : &*violation);
@@ -104,7 +107,7 @@ std::set<LinkKind> check_wording(const std::string& file) {
 
 TEST_CASE("nonsense in place of every sentence changes no link, confirmation or signature") {
   namespace fs = std::filesystem;
-  std::set<LinkKind> kinds;
+  TreeSet<LinkKind> kinds;
   for (const auto& each : fs::directory_iterator(REJOIN_SOURCE_DIR "/tests/e2e/cluster/causes"))
     kinds.merge(check_wording(each.path().string()));
   for (const auto& each : fs::directory_iterator(REJOIN_SOURCE_DIR "/scenarios/cases")) {

@@ -1,4 +1,6 @@
 #include "sim/explore/fuzz/fuzz.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <fcntl.h>
@@ -10,8 +12,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <map>
-#include <set>
 
 #include "model/wire.hpp"
 #include "sim/explore/fuzz/found.hpp"
@@ -220,8 +220,8 @@ TEST_CASE("fuzz: a delete comes back where it is forgotten too early, and nowher
     for (const Trial& trial : trials_of(scenario_of("deletes.yaml", overrides), {1, 60}, 2)) {
       CHECK(trial.judged.at("no-resurrection") > 0);
       failed += trial.failed() ? 1 : 0;
-      risen += std::any_of(trial.signatures.begin(), trial.signatures.end(),
-                           [](const Signature& each) { return each.what == "no-resurrection"; });
+      risen += algo::any_of(trial.signatures,
+                            [](const Signature& each) { return each.what == "no-resurrection"; });
     }
     CHECK((risen > 0) == rule.forgets_early);
     CHECK((failed > 0) == rule.forgets_early);
@@ -530,13 +530,13 @@ TEST_CASE("fuzz: every way in which a run failed is a group, so that none hides 
   const Folder folder;
   FuzzOptions options{.seeds = {1, 40}};
   options.shrinks = false;
-  std::map<std::string, std::uint64_t> shown;
+  TreeMap<std::string, std::uint64_t> shown;
   options.on_trial = [&shown](const Trial& trial) {
     for (const Signature& signature : trial.signatures) ++shown[to_slug(signature)];
   };
   const FuzzResult result = run_fuzz(partition_rejoin("none"), folder.path(), options);
-  std::map<std::string, std::uint64_t> grouped;
-  std::set<std::string> sentences;
+  TreeMap<std::string, std::uint64_t> grouped;
+  TreeSet<std::string> sentences;
   for (const FailureGroup& group : result.record.groups) {
     grouped[group.slug] = group.count;
     sentences.insert(group.says);

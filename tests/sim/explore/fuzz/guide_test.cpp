@@ -1,12 +1,13 @@
 // Guided search: mutants stay within their nemesis, repeat their parents, hit what they aim at, and
 // depend neither on the workers nor on chunks.
 #include "sim/explore/fuzz/guide.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
 
 #include "model/wire.hpp"
 #include "reports/campaign/campaign.hpp"
@@ -77,8 +78,8 @@ void for_wild_mutants(const Scenario& scenario, Check check) {
 }
 
 // Also checks that every fault lies between `from` and `until`.
-std::set<NodeId> who_loses_disks(const Schedule& schedule) {
-  std::set<NodeId> out;
+TreeSet<NodeId> who_loses_disks(const Schedule& schedule) {
+  TreeSet<NodeId> out;
   for (const Step& step : schedule.timeline) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     if (inject == nullptr) continue;
@@ -110,7 +111,7 @@ std::size_t away_at(const Schedule& schedule, MonotonicTime at) {
 }
 
 std::string steps_before(Schedule schedule, MonotonicTime at) {
-  std::erase_if(schedule.timeline, [at](const Step& step) { return time_of(step) >= at; });
+  algo::erase_if(schedule.timeline, [at](const Step& step) { return time_of(step) >= at; });
   return to_yaml(schedule);
 }
 
@@ -193,11 +194,11 @@ TEST_CASE("an aimed crash hits its node within a microsecond of what depended on
       Variation variation = Variation::of_seed(seed);
       variation.aims = {aim};
       const Schedule child = scenario.vary(variation).value();
-      const auto step = std::find_if(child.timeline.begin(), child.timeline.end(),
-                                     [&](const Step& each) { return time_of(each) == aim.at; });
+      const auto step =
+          algo::find_if(child.timeline, [&](const Step& each) { return time_of(each) == aim.at; });
       REQUIRE(step != child.timeline.end());
       const Params& params = std::get<action::Inject>(step->action).params;
-      CHECK(nodes_hit(params.all().find("target")->second, child).nodes == std::set{aim.node});
+      CHECK(nodes_hit(params.all().find("target")->second, child).nodes == TreeSet{aim.node});
       CHECK(steps_before(child, aim.at) == steps_before(*scenario.materialise(seed), aim.at));
       // The clients' history is the judge: the watch has no part in it.
       const RunRecord record = run(child);
@@ -218,7 +219,7 @@ TEST_CASE("guided runs depend neither on the workers nor on chunks of whole bloc
     chunks.push_back(each);
   CHECK(whole == chunks);
   CampaignRecord record;
-  std::set<std::string> digests;
+  TreeSet<std::string> digests;
   for (std::size_t i = 0; i < whole.size(); ++i) {
     CHECK(whole[i].seed == 7 + i);
     tally_guidance(whole[i], record);
@@ -235,7 +236,7 @@ TEST_CASE("a run is repeated from its seed and its variation") {
   const Scenario scenario = scenario_of(kSmall);
   const Work work = trial_work(scenario, {});
   const std::vector<Trial> trials = trials_of(work, {1, 60}, Guide::coverage, 1);
-  CHECK(std::ranges::count_if(trials, is_mutant) > 30);
+  CHECK(algo::count_if(trials, is_mutant) > 30);
   Workers workers({}, work);
   for (const Trial& trial : trials) {
     const std::string file = to_yaml(drawn(workers, trial.seed, trial.variation).value());
@@ -302,8 +303,8 @@ TEST_CASE("a strike counts for the phases of its victim, and the report says wha
   tally_guidance(run_trial(*scenario.materialise(1), {}), record);
   record.injected["pause"] = 1;
   CHECK(record.struck_in.at("crash") ==
-        std::map<std::string, std::uint64_t>{{"consensus: leading", 1}});
-  std::map<std::string, std::vector<std::string>> never;
+        TreeMap<std::string, std::uint64_t>{{"consensus: leading", 1}});
+  TreeMap<std::string, std::vector<std::string>> never;
   for (const auto& row : reports::campaign_report::phase_rows(record)) never[row.phase] = row.never;
   CHECK(never.at("consensus: leading") == std::vector<std::string>{"isolate", "pause"});
   CHECK(never.at("consensus: no leader") == std::vector<std::string>{"crash", "pause"});

@@ -1,12 +1,12 @@
 // The runs of these tests never end, so a search that ends at all has kept its time limit.
 #include "sim/explore/time_limit.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdlib>
-#include <map>
 
 #include "model/wire.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
@@ -23,7 +23,7 @@ struct StuckSearch {
                                     vocabulary, {{.path = "sync", .value = "none"}})
                           .value();
   test::Scratch scratch;
-  std::map<Bytes, Bytes> replies;
+  TreeMap<Bytes, Bytes> replies;
   FuzzOptions options{.seeds = {1, 3}, .time_max = std::chrono::seconds(1), .file = "stuck.yaml"};
 
   void let_pass(std::uint64_t seed) {
@@ -55,8 +55,8 @@ struct StuckSearch {
 };
 
 bool has_warning(const CampaignRecord& record, std::string_view start) {
-  return std::ranges::any_of(record.warnings,
-                             [start](const std::string& each) { return each.starts_with(start); });
+  return algo::any_of(record.warnings,
+                      [start](const std::string& each) { return each.starts_with(start); });
 }
 
 }  // namespace

@@ -6,8 +6,9 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <set>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/shrink/candidate_runs.hpp"
 #include "sim/explore/shrink/lighter.hpp"
@@ -152,8 +153,8 @@ TEST_CASE("shrink: a program loses its other checks first, and no schedule is ru
   CHECK(found->minimal);
   CHECK(labels_of(found->schedule) == std::vector<std::string>{"needed-write", "needed-crash"});
   const std::vector<std::string> made = fake.made();
-  CHECK(std::set(made.begin(), made.end()).size() == made.size());
-  CHECK(std::ranges::count_if(made, [](auto& each) { return each.ends_with("heavy"); }) == 1);
+  CHECK(TreeSet(made.begin(), made.end()).size() == made.size());
+  CHECK(algo::count_if(made, [](auto& each) { return each.ends_with("heavy"); }) == 1);
   CHECK(made.size() < 60);
 
   Workers several({.count = 3}, fake.work());
@@ -165,7 +166,7 @@ TEST_CASE("shrink: a program loses its other checks first, and no schedule is ru
 
 TEST_CASE("shrink: a bound on runs gives the same result with any number of workers") {
   const FakeRuns fake;
-  std::set<std::string> results;
+  TreeSet<std::string> results;
   for (const std::uint32_t count : {1U, 4U}) {
     Workers workers({.count = count}, fake.work());
     const auto found = shrink(schedule_from(kTimeline), kLost, words(), workers, {.runs_max = 20});

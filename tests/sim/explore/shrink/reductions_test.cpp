@@ -1,11 +1,11 @@
 // Ways to make a workload smaller.
 #include "sim/explore/shrink/reductions.hpp"
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <map>
-#include <set>
 
 #include "sim/explore/shrink/shrink.hpp"
 #include "sim/faults/fault.hpp"
@@ -44,8 +44,7 @@ Schedule with_load(const action::Workload& load) {
 }
 
 const Removal& operations() {
-  return *std::find_if(removals().begin(), removals().end(),
-                       [](const Removal& each) { return each.what == "operations"; });
+  return *algo::find_if(removals(), [](const Removal& each) { return each.what == "operations"; });
 }
 
 const std::vector<Range>& kept(const Schedule& schedule) {
@@ -148,12 +147,12 @@ TEST_CASE("shrink: clients that a failure takes keep their names, and others los
   const auto found = shrink(schedule, trial.signatures.front(), words(), workers);
   REQUIRE(found);
   CAPTURE(to_short_yaml(found->schedule, words()));
-  std::set<std::uint32_t> clients;
+  TreeSet<std::uint32_t> clients;
   for (const Step& step : found->schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr) clients.insert(std::max(operate->client.value, 1U));
   }
-  CHECK(clients == std::set<std::uint32_t>{1, 2});
+  CHECK(clients == TreeSet<std::uint32_t>{1, 2});
 }
 
 TEST_CASE("shrink: of a workload is left the one write that was missed, and nothing is moved" *

@@ -1,4 +1,5 @@
 #include "sim/explore/shrink/shrink.hpp"
+#include "model/algo.hpp"
 
 #include <doctest/doctest.h>
 
@@ -101,7 +102,7 @@ TEST_CASE("shrink: what was promised in time for repairs to come is promised the
   schedule.limits.settle_quiet = 60s;
   const Signature signature{.what = "acknowledged-writes-survive", .role = {}, .shape = {}};
   const auto promises = [&signature](const Schedule& one) {
-    return std::ranges::any_of(promises_of(one), [&signature](const Promise& promise) {
+    return algo::any_of(promises_of(one), [&signature](const Promise& promise) {
       return promise.invariant == signature.what && promise.unmet.empty();
     });
   };
@@ -118,7 +119,7 @@ TEST_CASE("shrink: what was promised in time for repairs to come is promised the
 
 TEST_CASE("shrink: where repairs must come to an end, faults that had one keep it") {
   Schedule schedule = load("seed/t0-t5.yaml", 1, "merkle");
-  const auto crash = std::ranges::find(schedule.timeline, "T1", &Step::label);
+  const auto crash = algo::find(schedule.timeline, "T1", &Step::label);
   REQUIRE(crash != schedule.timeline.end());
   for (const std::string what : {"replicas-converge", "no-stale-read"}) {
     CAPTURE(what);

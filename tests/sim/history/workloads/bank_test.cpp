@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "model/tree_map.hpp"
 #include "tests/sim/history/toy_run.hpp"
 
 namespace rejoin::sim::history::testing::bank_test {
@@ -40,7 +41,7 @@ struct Bank final : ToyStore {
   }
   Bug bug;
   bool has_funds;
-  std::map<std::int64_t, std::int64_t> balances;
+  TreeMap<std::int64_t, std::int64_t> balances;
 };
 
 }  // namespace

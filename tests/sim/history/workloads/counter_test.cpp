@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
-#include <set>
-
+#include "model/tree_map.hpp"
 #include "tests/sim/history/atomic_objects.hpp"
 
 namespace rejoin::sim::history::testing::counter_test {
@@ -60,13 +59,13 @@ TEST_CASE("counter: a final read is exactly one of the possible sums") {
     Turn dice(ClientId(1), 1, seed);
     const auto unit = static_cast<std::int64_t>(1 + dice.below(2));
     Script script = Script().ok(0, by(1));
-    std::set<std::int64_t> sums = {1};
+    TreeSet<std::int64_t> sums = {1};
     for (std::uint32_t process = 1; process <= 4; ++process) {
       const std::int64_t delta = unit * (static_cast<std::int64_t>(dice.below(15)) - 7);
       const std::uint64_t fate = dice.below(4);
       script.invoke(process, by(delta));
       if (fate != 3) script.complete(process, static_cast<Outcome>(fate));
-      std::set<std::int64_t> next = fate == 1 ? std::set<std::int64_t>{} : sums;
+      TreeSet<std::int64_t> next = fate == 1 ? TreeSet<std::int64_t>{} : sums;
       for (const std::int64_t each : sums) next.insert(fate == 2 ? each : each + delta);
       sums = next;
     }
@@ -108,14 +107,14 @@ TEST_CASE("counter: sums beyond 64 bits do not wrap around") {
 
 TEST_CASE("counter: the generator uses every delta of its range, and a correct counter passes") {
   std::int64_t total = 0;
-  std::set<std::int64_t> deltas;
+  TreeSet<std::int64_t> deltas;
   const Script script = atomic::simulate("counter", {}, [&](MicroOp& op) {
     total += op.input.as_integer();
     deltas.insert(op.input.as_integer());
     if (op.function == "read") op.output = Datum::integer(total);
   });
   CHECK(script.codes("counter") == Codes{});
-  CHECK(deltas == std::set<std::int64_t>{-5, -4, -3, -2, -1, 0, 1, 2, 3, 4});
+  CHECK(deltas == TreeSet<std::int64_t>{-5, -4, -3, -2, -1, 0, 1, 2, 3, 4});
   const Workload& workload = *Workloads::find("counter");
   CHECK(workload.params_problem(params_of(workload, {{"min-delta", "0"}})) == "");
   for (const char* const bad : {"5", "x", "1.5", "-9223372036854775808"}) {

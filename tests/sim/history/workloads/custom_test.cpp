@@ -1,8 +1,8 @@
 #include <doctest/doctest.h>
 
-#include <set>
 #include <string>
 
+#include "model/tree_map.hpp"
 #include "sim/history/custom_mix.hpp"
 #include "tests/sim/history/histories.hpp"
 
@@ -19,7 +19,7 @@ TEST_CASE("custom: a mix draws its operations by share, and fills in their input
       ["vote", 750000, ["{client}", "-1..1", {"one-of": ["a", "b"]}]]])"));
   const CustomMix mix(params);
   std::int64_t unique = 0;
-  std::set<Datum> votes;
+  TreeSet<Datum> votes;
   for (std::uint64_t n = 0; n < 400; ++n) {
     Turn turn(ClientId(7), 9, n);
     const MicroOp drawn = mix.draw(turn, unique);

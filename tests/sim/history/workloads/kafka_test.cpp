@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "model/tree_map.hpp"
 #include "tests/sim/history/toy_run.hpp"
 
 namespace rejoin::sim::history::testing::kafka_test {
@@ -73,7 +74,7 @@ struct Logs final : ToyStore {
   }
 
   struct Log {
-    std::map<std::int64_t, Datum> records;
+    TreeMap<std::int64_t, Datum> records;
     std::int64_t end = 0;
     std::int64_t committed = -1;
   };
@@ -100,7 +101,7 @@ struct Logs final : ToyStore {
   }
 
   Bug bug;
-  std::map<Datum, Log> logs;
+  TreeMap<Datum, Log> logs;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/algo.hpp"
 #include "tests/sim/history/atomic_objects.hpp"
 
 namespace rejoin::sim::history::testing::kv_test {
@@ -87,7 +88,7 @@ void compare_with_all_orders(std::uint64_t first_seed, std::uint64_t seeds) {
     if (report.violations.empty()) continue;
     ++invalid;
     const Diagram& diagram = report.violations.front().diagram;
-    REQUIRE(std::ranges::count(diagram.items, true, &Diagram::Item::is_culprit) == 1);
+    REQUIRE(algo::count(diagram.items, true, &Diagram::Item::is_culprit) == 1);
     std::vector<Op> witness;
     for (const Diagram::Item& item : diagram.items) {
       witness.push_back(script.history.operations[std::stoul(item.name.substr(5))]);

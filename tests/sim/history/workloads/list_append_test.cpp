@@ -1,11 +1,11 @@
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <array>
-#include <map>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
+#include "model/tree_map.hpp"
 #include "tests/sim/history/transaction_store.hpp"
 #include "tests/sim/history/transactions.hpp"
 
@@ -208,8 +208,8 @@ TEST_CASE("list-append: malformed histories and parameters are rejected") {
 TEST_CASE("list-append: the generator counts up, retires keys and prefers some") {
   const auto generator = lists().generate(params_of(lists()));
   Turn turn(ClientId(1), 1, 1);
-  std::map<std::int64_t, std::int64_t> writes;
-  std::map<std::size_t, int> lengths;
+  TreeMap<std::int64_t, std::int64_t> writes;
+  TreeMap<std::size_t, int> lengths;
   for (int i = 0; i < 2'000; ++i) {
     const std::vector<MicroOp> micro_ops = generator->next(turn);
     ++lengths[micro_ops.size()];
@@ -223,8 +223,8 @@ TEST_CASE("list-append: the generator counts up, retires keys and prefers some")
   CHECK(lengths.begin()->first == 1);
   CHECK(writes[0] < 10);  // one write in 1,023 goes to it
   CHECK(writes[9] == 16);
-  CHECK(std::ranges::count_if(writes, [](const auto& each) { return each.second < 16; }) <= 10);
-  CHECK(std::ranges::all_of(writes, [](const auto& each) { return each.second <= 16; }));
+  CHECK(algo::count_if(writes, [](const auto& each) { return each.second < 16; }) <= 10);
+  CHECK(algo::all_of(writes, [](const auto& each) { return each.second <= 16; }));
 }
 
 TEST_CASE("list-append: stores pass the models that they implement, and fail stronger ones") {

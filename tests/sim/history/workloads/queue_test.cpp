@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "model/tree_map.hpp"
 #include "tests/sim/history/toy_run.hpp"
 
 namespace rejoin::sim::history::testing::queue_test {
@@ -33,7 +34,7 @@ struct Queues final : ToyStore {
     return out;
   }
   Bug bug;
-  std::map<Datum, std::vector<Datum>> queues;
+  TreeMap<Datum, std::vector<Datum>> queues;
 };
 
 }  // namespace

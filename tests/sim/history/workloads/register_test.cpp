@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
-#include <set>
-
+#include "model/tree_map.hpp"
 #include "tests/sim/history/atomic_objects.hpp"
 
 namespace rejoin::sim::history::testing::register_test {
@@ -87,8 +86,8 @@ TEST_CASE("register: the generator writes unique values, and replaces keys") {
   const Settings settings = {{"key-count", "3"}, {"ops-per-key", "20"}};
   const Script script = atomic::simulate("register", {}, atomic::Store{}, settings);
   CHECK(script.codes("register") == Codes{});
-  std::set<Datum> values;
-  std::map<Datum, int> operations;
+  TreeSet<Datum> values;
+  TreeMap<Datum, int> operations;
   for (const Op& op : script.history.operations) {
     const MicroOp& each = op.micro_ops.front();
     CHECK(++operations[each.key] <= 20);

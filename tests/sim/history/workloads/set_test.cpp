@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
-#include <algorithm>
-
+#include "model/algo.hpp"
 #include "tests/sim/history/atomic_objects.hpp"
 
 namespace rejoin::sim::history::testing::set_test {
@@ -35,7 +34,7 @@ bool is_valid(const std::vector<Op>& operations) {
         must =
             must || (change.function == "add" && op.outcome == Outcome::ok && op.end < read.call);
       }
-      const bool has = std::ranges::count(read.micro_ops[0].output.items(), Datum::integer(n)) != 0;
+      const bool has = algo::count(read.micro_ops[0].output.items(), Datum::integer(n)) != 0;
       if (has ? !may : must && !is_discarded) return false;
     }
   }

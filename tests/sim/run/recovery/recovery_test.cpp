@@ -1,10 +1,10 @@
 // From the end of the timeline to the final state, with a system whose timing each case chooses.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <string>
 #include <vector>
 
+#include "model/algo.hpp"
 #include "tests/sim/system/fake_scenario.hpp"
 
 namespace rejoin::sim::fake_store::recovery_test {
@@ -54,7 +54,7 @@ TEST_CASE("recovery starts a crashed node only if it must recover") {
 TEST_CASE("a last read that was refused is retried, and only its answer joins the history") {
   const RunRecord record = with_cold_read("6s");
   CHECK_MESSAGE(record.verdict == Verdict::pass, record.reason.says);
-  REQUIRE(std::ranges::count(record.history, "final read", &Operation::label) == 1);
+  REQUIRE(algo::count(record.history, "final read", &Operation::label) == 1);
   CHECK(record.history.back().result == ResultKind::value);
   CHECK(record.history.back().invoked >= MonotonicTime(9s));
 }
@@ -62,7 +62,7 @@ TEST_CASE("a last read that was refused is retried, and only its answer joins th
 TEST_CASE("the retries of a last read end with limits.settle") {
   const RunRecord record = with_cold_read("1h");
   CHECK(record.verdict == Verdict::fail);
-  CHECK(std::ranges::count(record.history, "final read", &Operation::label) == 0);
+  CHECK(algo::count(record.history, "final read", &Operation::label) == 0);
   CHECK(record.virtual_end > MonotonicTime(13s));
   CHECK(record.virtual_end < MonotonicTime(20s));
 }

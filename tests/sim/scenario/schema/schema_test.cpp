@@ -1,6 +1,7 @@
 // The schema that editors use: it accepts every scenario file, and it refuses
 // what the reader refuses, as far as one value at a time can tell.
 #include "sim/scenario/schema/schema.hpp"
+#include "model/tree_map.hpp"
 
 #include <doctest/doctest.h>
 #include <yaml-cpp/yaml.h>
@@ -8,7 +9,6 @@
 #include <filesystem>
 #include <fstream>
 #include <regex>
-#include <set>
 #include <valijson/adapters/nlohmann_json_adapter.hpp>
 #include <valijson/schema.hpp>
 #include <valijson/schema_parser.hpp>
@@ -89,8 +89,8 @@ SchemaCheck& check() {
   return all;
 }
 
-std::set<fs::path> project_files() {
-  std::set<fs::path> out;
+TreeSet<fs::path> project_files() {
+  TreeSet<fs::path> out;
   for (const auto& entry :
        fs::recursive_directory_iterator(fs::path(REJOIN_SOURCE_DIR) / "scenarios")) {
     if (test::is_scenario(entry.path())) out.insert(entry.path());

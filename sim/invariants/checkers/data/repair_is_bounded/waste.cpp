@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "model/algo.hpp"
 #include "model/text/amounts.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
@@ -115,7 +116,7 @@ void Waste::note(const FactEvent& event, const World& world, const Aftermath& ru
   } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&event.fact)) {
     partition_changed_[dropped->partition] = event.at;
   } else if (is_any<fact::ProcessStarted>(event.fact)) {
-    std::erase_if(repairs_, [&](const auto& each) {
+    algo::erase_if(repairs_, [&](const auto& each) {
       if (each.first.first != node) return false;
       ended_[each.first].push_back({each.second.started, event.at});
       return true;
@@ -136,7 +137,7 @@ void Waste::end_repair(const FactEvent& event, PartitionId partition, bool is_wh
   const auto was_affected = [&](const fact::MemberInfo& member) {
     return run.machines->calm_since(node, member.node) >= repair.mapped().started;
   };
-  if (std::ranges::any_of(world.members(), was_affected)) partition_changed_[partition] = event.at;
+  if (algo::any_of(world.members(), was_affected)) partition_changed_[partition] = event.at;
 }
 
 // Returns the start of the earliest repair, at either end, that the message can belong to.
@@ -210,10 +211,10 @@ std::optional<Finding> Waste::check_known(const Message& message, const World& w
 // Whether a repair at either end waits for a third node that a fault keeps from it. That holds up
 // the node's whole pass.
 bool Waste::is_held_up(const Message& message, const Aftermath& run) const {
-  return run.machines != nullptr && std::ranges::any_of(repairs_, [&](const auto& each) {
+  return run.machines != nullptr && algo::any_of(repairs_, [&](const auto& each) {
            const NodeId node = each.first.first;
            return (node == message.from || node == message.sent.to) &&
-                  std::ranges::any_of(each.second.sources, [&](NodeId source) {
+                  algo::any_of(each.second.sources, [&](NodeId source) {
                     return run.machines->calm_since(node, source) > each.second.started;
                   });
          });

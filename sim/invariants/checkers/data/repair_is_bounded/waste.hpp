@@ -6,12 +6,12 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim::invariants::repair_is_bounded {
@@ -70,7 +70,7 @@ class Waste {
   // The data of one partition from one node to another, since the last interruption.
   struct Flow {
     MonotonicTime since{};
-    std::map<std::uint64_t, Sends> pieces{};
+    TreeMap<std::uint64_t, Sends> pieces{};
     Sends copies{};
     Window window{};
   };
@@ -99,15 +99,15 @@ class Waste {
   std::int64_t repeats_max_ = kAnyNumber;
   std::int64_t slowdown_max_ = kAnyNumber;
   std::uint64_t checked_ = 0;
-  std::map<std::pair<NodeId, Key>, Change> changes_;
-  std::map<Replica, Repair> repairs_;           // under way
-  std::map<Replica, std::deque<Ended>> ended_;  // Their messages may still be under way.
-  std::map<Replica, std::uint64_t> known_;      // the known records of the current repair
-  std::map<std::tuple<NodeId, NodeId, PartitionId>, Flow> flows_;
-  std::map<NodeId, Traffic> traffic_;
+  TreeMap<std::pair<NodeId, Key>, Change> changes_;
+  TreeMap<Replica, Repair> repairs_;           // under way
+  TreeMap<Replica, std::deque<Ended>> ended_;  // Their messages may still be under way.
+  TreeMap<Replica, std::uint64_t> known_;      // the known records of the current repair
+  TreeMap<std::tuple<NodeId, NodeId, PartitionId>, Flow> flows_;
+  TreeMap<NodeId, Traffic> traffic_;
   // The last events after which a transfer may rightly start over.
   MonotonicTime cluster_changed_{};
-  std::map<PartitionId, MonotonicTime> partition_changed_;
+  TreeMap<PartitionId, MonotonicTime> partition_changed_;
 };
 
 }  // namespace rejoin::sim::invariants::repair_is_bounded

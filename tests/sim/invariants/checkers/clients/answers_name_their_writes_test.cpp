@@ -1,3 +1,4 @@
+#include "model/tree_map.hpp"
 #include "tests/sim/invariants/story.hpp"
 
 namespace answers_name_their_writes_test {
@@ -44,7 +45,7 @@ TEST_CASE("answers-name-their-writes rejects an old value under the name of a ne
   story.read(request(2, 1), "k", kQuorum, {request(1, 2)});
   story.begin_read(request(2, 2), "k", 1, false, kQuorum);
   story.misname(request(2, 2), "v1.1", {request(1, 2)}).end();
-  std::map<std::string, std::string> says;
+  TreeMap<std::string, std::string> says;
   for (const Violation& each : story.violations()) says[each.invariant] = each.says;
   CHECK(says.size() == 4);
   CHECK(says[kName] ==

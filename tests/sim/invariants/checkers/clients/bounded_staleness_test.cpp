@@ -1,3 +1,4 @@
+#include "model/algo.hpp"
 #include "model/random.hpp"
 #include "tests/sim/invariants/story.hpp"
 
@@ -24,8 +25,7 @@ std::uint64_t versions_behind(const World& world, const Key& key, MonotonicTime 
   std::uint64_t out = 0;
   for (const std::size_t position : history.acknowledged) {
     const Operation& write = history.writes[position];
-    const bool newer = std::all_of(shown.begin(), shown.end(),
-                                   [&](RequestId id) { return world.older(id, write.id); });
+    const bool newer = algo::all_of(shown, [&](RequestId id) { return world.older(id, write.id); });
     out += newer && *write.returned < invoked ? 1 : 0;
   }
   return out;

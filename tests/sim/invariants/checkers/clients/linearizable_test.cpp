@@ -1,3 +1,4 @@
+#include "model/tree_map.hpp"
 #include "tests/sim/invariants/story.hpp"
 
 namespace linearizable_test {
@@ -13,12 +14,12 @@ constexpr Consistency kQuorum = Consistency::quorum;
 void check_evidence(const Story& story, const std::vector<RequestId>& operations) {
   const std::vector<Violation> violations = story.violations();
   REQUIRE(violations.size() == 1);
-  std::set<std::string> named;
+  TreeSet<std::string> named;
   for (const std::string& line : violations.front().evidence.texts()) {
     const std::size_t from = line.rfind(" (client-") + 2;
     named.insert(line.substr(from, line.find(')', from) - from));
   }
-  std::set<std::string> expected;
+  TreeSet<std::string> expected;
   for (const RequestId id : operations) expected.insert(to_name(id));
   CHECK(named == expected);
 }

@@ -1,3 +1,4 @@
+#include "model/algo.hpp"
 #include "tests/sim/invariants/story.hpp"
 
 namespace monotonic_reads_test {
@@ -34,7 +35,7 @@ TEST_CASE("monotonic-reads rejects a session that goes back to what it had read 
              "although the write of \"v1.2\" (client-1/2) had been returned to it at 10.004s, "
              "earlier in the session");
   const std::vector<Violation> violations = story.violations();
-  CHECK(std::ranges::any_of(violations[0].evidence.texts(), [](const std::string& line) {
+  CHECK(algo::any_of(violations[0].evidence.texts(), [](const std::string& line) {
     return line ==
            "10.004s client-2: receives \"v1.2\" (client-1/2) for k "
            "(client-2/1) from node-1";

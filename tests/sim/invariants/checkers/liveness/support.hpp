@@ -1,6 +1,7 @@
 // Machines whose answers a test sets: node-1 and node-2 have been healthy from the start.
 #pragma once
 
+#include "model/tree_map.hpp"
 #include "sim/invariants/machines.hpp"
 #include "tests/sim/invariants/checkers/audits/support.hpp"
 
@@ -14,7 +15,7 @@ struct FakeMachines final : Machines {
   NodeId faulty;  // A fault affects all its links.
   mutable ClientWatcher* watcher = nullptr;
   std::optional<Params> hints;
-  std::map<std::string_view, std::uint64_t> files;
+  TreeMap<std::string_view, std::uint64_t> files;
 
   Story& attach(Story& story) const {
     story.inform(aftermath());
