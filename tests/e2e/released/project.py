@@ -1,13 +1,14 @@
-"""A project with the results that 805d6d83 stored in it. released.py runs these tests.
+"""Projects with the results that 805d6d83 and 53df5fa2 stored in them. released.py runs these tests.
 
-805d6d83/stored is its directory `results`, with each history.sqlite dumped as SQL. old-names.yaml
-and new-names.yaml are one scenario in the two spellings of the aliased fields. replays.json has
+RELEASE/stored is the directory `results`, with each history.sqlite dumped as SQL. In 805d6d83,
+old-names.yaml and new-names.yaml are one scenario in the two spellings of the aliased fields. replays.json has
 the violations of each saved failure, and its digest under simulation versions 19 and 20 unless that
 depends on the machine or on Maelstrom's envelope.
 """
 
 import json
 import os
+import re
 import shutil
 import sqlite3
 import subprocess
@@ -15,6 +16,7 @@ import tempfile
 import unittest
 from contextlib import closing
 from pathlib import Path
+from unittest import mock
 from urllib.parse import parse_qs, urlsplit
 
 from served import REJOIN
@@ -24,21 +26,23 @@ MAELSTROM = "--maelstrom", "python3 -S maelstrom.py", "-w", "echo", "--node-coun
 REAL_PROGRAMS = "driver", "echo", "program"
 
 
-class Project(unittest.TestCase):
+class Stored(unittest.TestCase):
+    release = RELEASE
+
     def setUp(self):
         self.project = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        shutil.copytree(RELEASE / "project", self.project, dirs_exist_ok=True)
+        shutil.copytree(self.release / "project", self.project, dirs_exist_ok=True)
         shutil.copy(os.environ["REJOIN_TEST_RELEASED"], self.project / "libstore.so")
-        self.results = shutil.copytree(RELEASE / "stored", self.project / "results")
+        self.results = shutil.copytree(self.release / "stored", self.project / "results")
         for dump in self.results.rglob("history.sql"):
             with closing(sqlite3.connect(dump.with_suffix(".sqlite"))) as database:
                 database.executescript(dump.read_text())
         self.runs_programs = "\nprogram" in self.rejoin(0, "list", "systems").stdout
 
     def tearDown(self):
-        for file in RELEASE.glob("stored/**/*.*"):
+        for file in self.release.glob("stored/**/*.*"):
             if file.is_file():
-                copy = self.results / file.relative_to(RELEASE / "stored")
+                copy = self.results / file.relative_to(self.release / "stored")
                 self.assertEqual(copy.read_bytes(), file.read_bytes(), f"{file} was rewritten")
 
     def rejoin(self, status, *words):
@@ -56,6 +60,8 @@ class Project(unittest.TestCase):
         if "digest" in expected and report["simulation_version"] in (19, 20, 21, 22):
             self.assertEqual(report["runs"][0]["digest"], expected["digest"])
 
+
+class Project(Stored):
     def test_the_failures_of_each_kind_of_system_still_fail(self):
         replays = json.loads((RELEASE / "replays.json").read_text())
         self.assertEqual(len(replays), len(list(self.results.rglob("*.yaml"))))
@@ -122,3 +128,37 @@ class Project(unittest.TestCase):
         (self.project / "link.yaml").write_text(link["text"][0])
         expected = {"violations": ["no-stale-read: direct-not-found"], "digest": "fe1aefb1fa9db90abf844f9a33a32fdb"}
         self.assert_replays(expected, "link.yaml", *(f"--set={each}" for each in link["set"]))
+
+
+class Deployments(Stored):
+    """scenario.yaml and pair.yaml are what `init` wrote for the Procfiles. The first failed its checkup."""
+
+    release = RELEASE.with_name("53df5fa2")
+
+    def setUp(self):
+        super().setUp()
+        self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.project / "cache")))
+
+    def test_the_failures_of_a_checkup_a_procfile_and_an_image_still_fail_in_the_same_way(self):
+        files = sorted(self.results.glob("fuzz/*/*/*.yaml"))
+        self.assertEqual(len(files), 8)
+        for file in files if self.runs_programs else []:
+            with self.subTest(file.relative_to(self.results)):
+                found = re.search(r'broke: (\S+)\n  code: "(\S+)"', file.read_text()).groups()
+                violations = self.report(1, "run", file)["violations"]
+                self.assertIn(found, [(each["invariant"], each["code"]) for each in violations])
+
+    def test_a_campaign_continues_its_history(self):
+        for name, failures in ("image", 1), ("pair", 2), ("scenario", 1):
+            (history,) = self.report(0, "campaign", "report", f"results/fuzz/{name}")["folders"]
+            self.assertEqual((len(history["campaigns"]), len(history["failures"])), (1, failures))
+        if self.runs_programs:
+            report = self.report(1, "fuzz", "image.yaml", "--runs", 1, "-j1", "--no-shrink")
+            self.assertEqual([each["outcome"] for each in report["replayed"]], ["still fails"])
+            (history,) = self.report(0, "campaign", "report", "results/fuzz/image")["folders"]
+            self.assertEqual([(each["story"], len(each["seen"])) for each in history["failures"]], [("found in campaign 1", 2)])
+
+    def test_the_baseline_is_compared(self):
+        report = self.report(0, *"compare outage.yaml --sync merkle --seeds 2 -j1 --baseline released".split())
+        before = {each["metric"]: each["before"] for each in report["baseline"]["figures"]}
+        self.assertEqual(before["acknowledged_writes"], 10)

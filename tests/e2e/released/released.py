@@ -12,7 +12,7 @@ from contextlib import closing
 from pathlib import Path
 from xml.etree import ElementTree
 
-from project import Project  # noqa: F401 (unittest.main() runs the imported tests)
+from project import Deployments, Project  # noqa: F401 (unittest.main() runs the imported tests)
 from served import REJOIN, DataDirectories  # noqa: F401
 from upgrades import DatabaseUpgrade  # noqa: F401
 

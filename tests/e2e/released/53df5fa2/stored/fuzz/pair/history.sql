@@ -1,0 +1,19 @@
+PRAGMA user_version = 2;
+PRAGMA application_id = 0;
+BEGIN TRANSACTION;
+CREATE TABLE batches (campaign INTEGER, engine TEXT, name TEXT, chunks BLOB);
+CREATE TABLE campaigns (id INTEGER PRIMARY KEY, key TEXT UNIQUE, started TEXT,
+  scenario TEXT, flags TEXT, project_commit TEXT, subject TEXT, version TEXT, engine TEXT,
+  seeds TEXT, state TEXT, stopped TEXT, chunks INTEGER, merged INTEGER DEFAULT 0,
+  lost INTEGER DEFAULT 0, ran INTEGER DEFAULT 0, failed INTEGER DEFAULT 0, seconds REAL);
+INSERT INTO "campaigns" VALUES(1,NULL,'2027-01-09 22:52','pair','','','','0.1.0 53df5fa2a54f','','1..2','stopped','reached the limit of 1 failure',0,0,0,1,1,1.220446079);
+CREATE TABLE chunks (campaign INTEGER, number INTEGER, file BLOB,
+  PRIMARY KEY (campaign, number));
+CREATE TABLE failures (signature TEXT, campaign INTEGER, says TEXT, seeds INTEGER,
+  PRIMARY KEY (signature, campaign));
+INSERT INTO "failures" VALUES('linearizable-aa868d6b',1,'Not linearizable: client-1 read NOT FOUND from key-1 at 2.010s, after the write of "client-1/1" was acknowledged at 2.002s',1);
+INSERT INTO "failures" VALUES('linearizable-f7de094b',1,'Not linearizable: client-2 read "client-2/58" from key-4 at 159.798s, after the write of "client-2/63" was acknowledged at 159.797s',1);
+CREATE TABLE turns (id INTEGER PRIMARY KEY, signature TEXT, campaign INTEGER, kind TEXT);
+INSERT INTO "turns" VALUES(1,'linearizable-aa868d6b',1,'found');
+INSERT INTO "turns" VALUES(2,'linearizable-f7de094b',1,'found');
+COMMIT;
