@@ -2,10 +2,11 @@
 """Runs one linter on the files that are new enough to be subject to it, or on the given files.
 
 usage: lint.py format|ruff|mypy|shellcheck [FILE...]
-       lint.py clang-tidy|clang-tidy-recent BUILD_DIR [FILE...]
+       lint.py clang-tidy|clang-tidy-changed BUILD_DIR [FILE...]
 
-clang-tidy-recent runs every check but the static analyzer on all of these files. The analyzer is slow,
-and gets only those that changed in or since the last 50 commits.
+clang-tidy-changed checks only those files that differ from TIDY_PASSED, a commit at which all passed,
+unless the checks themselves have changed.
+When clang-tidy passes on all files of a clean work tree, it prints the line that records that commit.
 
 Exit status: 0 clean, 1 findings, 2 bad arguments, 77 skipped (a tool or the history is missing).
 """
@@ -31,7 +32,7 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "rejo
 CPP_BASE = "8e797624d2f10a74b14b44a071f22bfbf77694b7"
 SCRIPT_BASE = "405f34eb8722d640a9c07bbcbe74f3e65b638471"
 CLANG_TIDY = "clang-tidy-22"
-RECENT_COMMITS = 50
+TIDY_PASSED = "53df5fa2a54f7e8c9df53ebdb50131fddc6438be"
 RUFF_VERSION = "0.17.8"
 # These need libraries that may be missing. Without a compile command, only their format is checked.
 OPTIONAL_SOURCES = re.compile(r"bench/peers/(ns3|simgrid)\.cpp|scenarios/systems/libraft/.*")
@@ -81,13 +82,17 @@ def new_files(base: str) -> list[str]:
         return [file for file in git("ls-files") if file not in old and os.path.isfile(file)]
 
 
-def recent_files() -> set[str]:
-    commands = [
-        ["log", f"-{RECENT_COMMITS}", "--format=", "--name-only"],
-        ["diff", "--name-only", "HEAD"],
-        ["ls-files", "--others", "--exclude-standard"],
-    ]
+def changed_files() -> set[str]:
+    if capture("git", "cat-file", "-e", TIDY_PASSED).returncode != 0:
+        skip(f"git cannot read commit {TIDY_PASSED[:7]}, at which clang-tidy passed")
+    commands = [["diff", "--name-only", TIDY_PASSED], ["ls-files", "--others", "--exclude-standard"]]
     return {file for each in commands for file in subprocess.check_output(["git", *each, "-z"], text=True).split("\0")}
+
+
+def suggest_commit() -> None:
+    if not capture("git", "status", "--porcelain").stdout:
+        head = capture("git", "rev-parse", "HEAD").stdout.strip()
+        print(f'All files pass. To record that, write in {Path(__file__).name}: TIDY_PASSED = "{head}"')
 
 
 def language(file: str) -> str:
@@ -167,12 +172,11 @@ def compilations(build: Path) -> dict[str, Compilation]:
 class ClangTidy:
     """Checks each target as one translation unit, so that its headers are parsed only once."""
 
-    def __init__(self, build: Path, reported: list[str], analyzed: set[str]) -> None:
+    def __init__(self, build: Path, reported: list[str]) -> None:
         self.build = build
         self.reported = reported
-        self.analyzed = analyzed
         self.setup = capture(tool(CLANG_TIDY), "--version").stdout.partition("\n")[0]
-        self.setup += Path(".clang-tidy").read_text() + Path(__file__).read_text()
+        self.setup += Path(".clang-tidy").read_text() + Path(__file__).read_text().replace(TIDY_PASSED, "")
         self.compiled = compilations(build)
         # Huge pages make it a tenth faster, because its syntax trees take gigabytes.
         os.environ.setdefault("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")
@@ -183,7 +187,7 @@ class ClangTidy:
     def stamp(self, file: str) -> Path:
         """Returns the cache entry that exists if `file` has passed with its present inputs."""
         flags = str(self.how(file).flags).replace(str(self.build), "").replace(str(ROOT), "")
-        key = hashlib.sha256(f"{self.setup}{flags}{file in self.analyzed}".encode())
+        key = hashlib.sha256(f"{self.setup}{flags}".encode())
         for name in inputs(file):
             key.update(f"{name} {name in self.reported}".encode() + Path(name).read_bytes())
         return CACHE / "lint" / key.hexdigest()
@@ -191,17 +195,13 @@ class ClangTidy:
     def run(self, files: list[str]) -> tuple[bool, str]:
         # The analyzer starts only from functions in .cpp files that a main file named UnifiedSource
         # includes directly. So headers get a .cpp alias, and come before all that includes them.
-        # A file that is not to be analyzed is included through a header.
         files = sorted(files, key=lambda file: (file.endswith(".cpp"), len(inputs(file))))
         with tempfile.TemporaryDirectory() as scratch:
             unit = Path(scratch, "UnifiedSource.cpp")
             with unit.open("w") as text:
-                for number, file in enumerate(files):
+                for file in files:
                     path = ROOT / file
-                    if file not in self.analyzed:
-                        path = Path(scratch, f"{number}.h")
-                        path.write_text(f'#include "{ROOT / file}"  // NOLINT(bugprone-suspicious-include)\n')
-                    elif file.endswith(".hpp"):
+                    if file.endswith(".hpp"):
                         path = Path(scratch, f"{file}.cpp")
                         path.parent.mkdir(parents=True, exist_ok=True)
                         path.symlink_to(ROOT / file)
@@ -258,7 +258,7 @@ def usage(problem: str) -> NoReturn:
 
 
 def main(check: str = "", *args: str) -> bool:
-    languages = {"format": "c++", "clang-tidy": "c++", "clang-tidy-recent": "c++"}
+    languages = {"format": "c++", "clang-tidy": "c++", "clang-tidy-changed": "c++"}
     wanted = {**languages, "ruff": "python", "mypy": "python", "shellcheck": "shell"}.get(check) or usage(f"unknown check '{check}'")
     paths = [Path(arg).resolve() for arg in args]
     if check.startswith("clang-tidy"):
@@ -279,9 +279,13 @@ def main(check: str = "", *args: str) -> bool:
         case "format":
             return passes(tool("clang-format-16"), "--dry-run", "-Werror", *files)
         case "clang-tidy":
-            return ClangTidy(build, files, set(files)).check(files)
-        case "clang-tidy-recent":
-            return ClangTidy(build, files, recent_files()).check(files)
+            clean = ClangTidy(build, files).check(files)
+            if clean and not paths:
+                suggest_commit()
+            return clean
+        case "clang-tidy-changed":
+            changed = changed_files()
+            return ClangTidy(build, files).check(files if ".clang-tidy" in changed else sorted(changed & set(files)))
         case "ruff":
             return passes(ruff(), "check", "--no-cache", *files)
         case "mypy":

@@ -100,24 +100,22 @@ class LintTest(unittest.TestCase):
         write("src/old-a.hpp", "")
         self.expect("clang-tidy", ["src/a.cpp"])
 
-    def test_only_the_analyzer_is_limited_to_recent_files(self):
-        bad = {f"src/{name}": SAMPLES[name][1] for name in ("a.cpp", "a.hpp")}
-        for name, text in bad.items():
-            write(name, text.replace("read_null", f"read_{name[-3:]}"))
-        self.expect("clang-tidy-recent", bad)
+    def test_only_files_that_changed_since_the_recorded_commit_are_checked_again(self):
+        write("src/a.cpp", NULL_READ)
+        self.expect("clang-tidy-changed", ["src/a.cpp"])
         commit()
-        for _ in range(49):
-            git("commit", "--allow-empty", "-m", "Change nothing")
-        self.expect("clang-tidy-recent", bad)
-        git("commit", "--allow-empty", "-m", "Change nothing")
-        self.expect("clang-tidy-recent")
-        self.expect("clang-tidy", bad)
-        for name in bad:
-            write(name, f"#pragma once\ninline bool same_{name[-3:]}(int x) {{ return x == x; }}\n")
-        commit()
-        for _ in range(50):
-            git("commit", "--allow-empty", "-m", "Change nothing")
-        self.expect("clang-tidy-recent", bad)
+        self.expect("clang-tidy-changed", ["src/a.cpp"])
+        script = Path("build/rules/lint/lint.py")
+        script.write_text(re.sub(r"(?m)^TIDY_PASSED = .*", f'TIDY_PASSED = "{git("rev-parse", "HEAD")}"', script.read_text()))
+        self.expect("clang-tidy-changed")
+        self.expect("clang-tidy", ["src/a.cpp"])
+        write("src/a.cpp", NULL_READ + "
+")
+        self.expect("clang-tidy-changed", ["src/a.cpp"])
+        git("checkout", "src/a.cpp")
+        write(".clang-tidy", Path(".clang-tidy").read_text() + "
+")
+        self.expect("clang-tidy-changed", ["src/a.cpp"])
 
     def test_old_files_stay_exempt_when_they_are_moved_and_rewritten(self):
         for name in SAMPLES:
