@@ -548,6 +548,11 @@ std::string nearest_name(std::string_view name, const std::vector<std::string>& 
   return best;
 }
 
+bool is_misspelled(std::string_view name, const std::vector<std::string>& known) {
+  const std::string nearest = nearest_name(name, known);
+  return !nearest.empty() && edit_distance(normal_name(name), normal_name(nearest)) <= 2;
+}
+
 ParamSpec param_spec(std::string_view name, ParamType type, std::string_view fallback,
                      std::string_view help, std::vector<std::string_view> choices) {
   return {name, type, "", fallback, help, std::move(choices)};

@@ -158,5 +158,7 @@ struct ParamText {
 // least 1), or empty.
 [[nodiscard]] std::string nearest_name(std::string_view name,
                                        const std::vector<std::string>& known);
+// Whether the nearest name is at most two edits away.
+[[nodiscard]] bool is_misspelled(std::string_view name, const std::vector<std::string>& known);
 
 }  // namespace rejoin

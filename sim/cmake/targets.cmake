@@ -38,7 +38,7 @@ function(rejoin_precompile name)
     [["model/algo.hpp"]] [["model/check.hpp"]] [["model/env.hpp"]] [["model/facts.hpp"]]
     [["model/run_record.hpp"]] [["model/schedule.hpp"]])
   if(REJOIN_WITH_RUNNER)
-    target_precompile_headers(${name} PRIVATE <filesystem> <sstream> <nlohmann/json.hpp>)
+    target_precompile_headers(${name} PRIVATE <filesystem> <sstream>)
   endif()
 endfunction()
 if(REJOIN_WITH_RUNNER)

@@ -89,7 +89,7 @@ using rejoin::names_of;
 // like a misspelling of a known one, it may belong to a plugin that is not linked.
 inline void report_unknown_plugin(const Vocabulary& vocabulary, const std::string& kind,
                                   const std::string& name, const std::vector<std::string>& known) {
-  if (vocabulary.on_unknown_plugin != nullptr && nearest_name(name, known).empty())
+  if (vocabulary.on_unknown_plugin != nullptr && !is_misspelled(name, known))
     vocabulary.on_unknown_plugin("the " + kind + " `" + name + "`");
 }
 

@@ -117,7 +117,7 @@ class FlagParser {
     for (const std::string& word : app_.remaining()) {
       if (word == "--") continue;
       // The search adds flags to `run`. A misspelling of another flag is not worth a build.
-      if (nearest_name(without_value(word), names_of(args_.flags())).empty())
+      if (!is_misspelled(without_value(word), names_of(args_.flags())))
         require(Part::search, "the flag " + without_value(word));
       args_.fail("`rejoin " + args_.command() + "` has no flag `" + without_value(word) + "`",
                  flag_hint(without_value(word)));

@@ -7,7 +7,7 @@
 
 #include "model/tree_map.hpp"
 #include "sim/app/cli/terminal.hpp"
-#include "sim/system/programs/activity.hpp"
+#include "sim/os/programs/activity.hpp"
 
 namespace rejoin::app {
 

@@ -7,7 +7,7 @@
 #include "sim/app/cli/shell.hpp"
 #include "sim/run/run.hpp"
 #include "sim/system/observer.hpp"
-#include "sim/system/programs/captures.hpp"
+#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::app {
 

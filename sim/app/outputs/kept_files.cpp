@@ -7,7 +7,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/explore/trial.hpp"
-#include "sim/system/programs/file_keeper.hpp"
+#include "sim/os/programs/file_keeper.hpp"
 
 namespace rejoin::app {
 

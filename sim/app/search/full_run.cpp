@@ -16,8 +16,8 @@
 #include "sim/app/verify/replay.hpp"
 #include "sim/explore/fuzz/found.hpp"
 #include "sim/run/verdict/verdict.hpp"
-#include "sim/system/programs/captures.hpp"
-#include "sim/system/programs/file_keeper.hpp"
+#include "sim/os/programs/captures.hpp"
+#include "sim/os/programs/file_keeper.hpp"
 
 namespace rejoin::app {
 

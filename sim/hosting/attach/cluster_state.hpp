@@ -12,7 +12,7 @@
 #include "model/system.hpp"
 #include "model/tree_map.hpp"
 #include "sim/kernel/resident.hpp"
-#include "sim/system/programs/known_spins.hpp"
+#include "sim/os/programs/known_spins.hpp"
 
 namespace rejoin::sim {
 

@@ -16,8 +16,8 @@
 #include "sim/hosting/inspect/separation.hpp"
 #include "sim/hosting/inspect/stall_watch.hpp"
 #include "sim/system/cluster.hpp"
-#include "sim/system/programs/captures.hpp"
-#include "sim/system/programs/file_keeper.hpp"
+#include "sim/os/programs/captures.hpp"
+#include "sim/os/programs/file_keeper.hpp"
 
 namespace rejoin::sim {
 

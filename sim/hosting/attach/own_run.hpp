@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "sim/system/programs/known_spins.hpp"
+#include "sim/os/programs/known_spins.hpp"
 #include "sim/system/running_system.hpp"
 
 namespace rejoin::sim {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/init/requests/request_text.hpp"
-#include "sim/system/programs/captures.hpp"
+#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::app {
 

@@ -10,7 +10,7 @@
 #include "model/text/strings.hpp"
 #include "model/value_name.hpp"
 #include "sim/servers/clients/client_files.hpp"
-#include "sim/system/programs/captures.hpp"
+#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::sim::real {
 

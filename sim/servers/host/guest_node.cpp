@@ -28,7 +28,7 @@
 #include "sim/servers/linux/filesystem/storage/shown_files.hpp"
 #include "sim/servers/linux/network/tcp/tcp.hpp"
 #include "sim/servers/linux/tracer/processor.hpp"
-#include "sim/system/programs/file_keeper.hpp"
+#include "sim/os/programs/file_keeper.hpp"
 
 namespace rejoin::sim::real {
 

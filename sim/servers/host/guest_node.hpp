@@ -24,7 +24,7 @@
 #include "sim/servers/linux/filesystem/storage/storage.hpp"
 #include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/servers/linux/network/network.hpp"
-#include "sim/system/programs/captures.hpp"
+#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::sim::real {
 

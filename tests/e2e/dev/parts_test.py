@@ -16,7 +16,7 @@ STORE = "format: 1\ntimeline: [write: key-1]\n"
 
 
 def without_real_time(text):
-    return re.sub(r'"wall_ns": \d+|[\d.,]+ ?(?:[mu]?s (?:of )?(?:real|wall)|seeds/s|s/seed)', "", text)
+    return re.sub(r'"wall_ns": \d+|[\d.,]+ ?(?:seeds/s|s/seed)|(?<= in )[\d.]+ \S?s$', "", text, flags=re.MULTILINE)
 
 
 class Parts(unittest.TestCase):
@@ -64,9 +64,9 @@ class Parts(unittest.TestCase):
             self.assert_answers("runner", "run", "t0-t5", *flags)
 
     def test_random_faults_and_settings_are_the_same_in_the_smaller_programs(self):
-        for seed in 1, 2, 3:
-            self.assert_answers("runner", "run", "everything", "--seed", seed, "--format", "json")
-        self.assert_answers("search", "fuzz", "partition-rejoin", "--runs", 2, "-j1", "--save-dir", "/dev/null/no")
+        self.assert_answers("runner", "run", "partition-rejoin", "--format", "json")
+        self.assert_answers("search", "run", "everything", "--format", "json")  # It has workloads with models.
+        self.assertIn("PASS", self.assert_answers("search", "fuzz", "partition-rejoin", "--runs", 2, "-j1").stdout)
 
     def test_each_command_and_each_flag_of_run_is_known_or_asked_for(self):
         for command in self.start("servers", "complete-words", "").stdout.splitlines()[1:]:

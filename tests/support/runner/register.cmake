@@ -1,5 +1,5 @@
-# How tests are registered. Each has exactly one tier, `default`, `extended` or `nightly`, as a ctest
-# label, and a line in needs.tsv, from which `./dev test` learns what to install and build first:
+# How tests are registered. Each has exactly one tier, `default`, `extended`, `nightly` or `campaign`, as a
+# ctest label, and a line in needs.tsv, from which `./dev test` learns what to install and build first:
 #   TARGETS   CMake targets. One that is not defined, for lack of a library, is left out.
 #   PACKAGES  Debian packages. PACKAGE@PROGRAM is installed only if PROGRAM is not in PATH.
 #   STEPS     preparations that ./dev knows: compose, engines, node-modules, playground.
@@ -13,12 +13,12 @@ function(rejoin_record_needs kind name tier)
   set_property(GLOBAL APPEND_STRING PROPERTY REJOIN_NEEDS "${kind}\t${name}\t${tier}\t${needs}\n")
 endfunction()
 
-# rejoin_test("FOLDER: claim" TIER default|extended|nightly COMMAND WORD... [TARGETS ...] [PACKAGES ...]
+# rejoin_test("FOLDER: claim" TIER TIER COMMAND WORD... [TARGETS ...] [PACKAGES ...]
 #             [STEPS ...] [PROPERTIES NAME VALUE ...]): a test that is a program or a script.
 function(rejoin_test name)
   cmake_parse_arguments(PARSE_ARGV 1 its "" TIER "COMMAND;TARGETS;PACKAGES;STEPS;PROPERTIES")
-  if(NOT its_TIER MATCHES "^(default|extended|nightly)$" OR its_UNPARSED_ARGUMENTS)
-    message(FATAL_ERROR "The test \"${name}\" needs exactly one of TIER default, extended and nightly.")
+  if(NOT its_TIER MATCHES "^(default|extended|nightly|campaign)$" OR its_UNPARSED_ARGUMENTS)
+    message(FATAL_ERROR "The test \"${name}\" needs exactly one of TIER default, extended, nightly and campaign.")
   endif()
   string(REGEX REPLACE ":.*" "" folder "${name}")
   add_test(NAME "${name}" COMMAND ${its_COMMAND})

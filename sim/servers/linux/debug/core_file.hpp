@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/servers/linux/kernel/linux.hpp"
-#include "sim/system/programs/captures.hpp"
+#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::sim::real {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include "sim/servers/linux/network/message_names.hpp"
 #include "sim/servers/linux/network/tcp/segment.hpp"
-#include "sim/system/programs/captures.hpp"
+#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::sim::real {
 

@@ -9,7 +9,7 @@
 
 #include "sim/os/descriptor.hpp"
 #include "sim/servers/linux/syscalls/arguments.hpp"
-#include "sim/system/programs/file_keeper.hpp"
+#include "sim/os/programs/file_keeper.hpp"
 
 namespace rejoin::sim::real {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include "model/random.hpp"
 #include "sim/servers/linux/kernel/linux.hpp"
-#include "sim/system/programs/known_spins.hpp"
+#include "sim/os/programs/known_spins.hpp"
 
 namespace rejoin::sim::real {
 

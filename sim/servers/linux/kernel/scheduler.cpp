@@ -9,8 +9,8 @@
 #include "sim/servers/linux/filesystem/file_system.hpp"
 #include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/servers/linux/tracer/guest_watch.hpp"
-#include "sim/system/programs/activity.hpp"
-#include "sim/system/programs/known_spins.hpp"
+#include "sim/os/programs/activity.hpp"
+#include "sim/os/programs/known_spins.hpp"
 
 namespace rejoin::sim::real {
 

@@ -13,7 +13,7 @@
 #include "model/printable.hpp"
 #include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/servers/linux/shortcuts/page.h"
-#include "sim/system/programs/known_spins.hpp"
+#include "sim/os/programs/known_spins.hpp"
 
 namespace rejoin::sim::real {
 

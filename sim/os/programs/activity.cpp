@@ -1,4 +1,4 @@
-#include "sim/system/programs/activity.hpp"
+#include "sim/os/programs/activity.hpp"
 
 #include "model/check.hpp"
 
