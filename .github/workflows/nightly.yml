@@ -15,14 +15,18 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - ./dev test --nightly
+          - ./dev test --nightly=sanitizers
+          - ./dev test --nightly=sources
+          - REJOIN_OPTIMIZE_CORE=ON ./dev test --nightly=builds
+          - REJOIN_OPTIMIZE_CORE=ON ./dev test --nightly=servers
+          - REJOIN_OPTIMIZE_CORE=ON ./dev test --nightly=store
           - REJOIN_BUILD_DIR=build/release ./dev test --all
           - FIRST_SEED=$(date +%y%j)000000 ./dev campaign
     runs-on: ubuntu-latest
     container:
       image: debian:12
       options: --init --cap-add=SYS_PTRACE --security-opt seccomp=unconfined # as in test.yml
-    timeout-minutes: 180
+    timeout-minutes: 360 # for the campaign
     env:
       REJOIN_WERROR: "ON"
     steps:

@@ -5,9 +5,9 @@
 #include "model/roles.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/os/programs/captures.hpp"
 #include "sim/run/run.hpp"
 #include "sim/system/observer.hpp"
-#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::app {
 

@@ -15,9 +15,9 @@
 #include "sim/app/verify/fix.hpp"
 #include "sim/app/verify/replay.hpp"
 #include "sim/explore/fuzz/found.hpp"
-#include "sim/run/verdict/verdict.hpp"
 #include "sim/os/programs/captures.hpp"
 #include "sim/os/programs/file_keeper.hpp"
+#include "sim/run/verdict/verdict.hpp"
 
 namespace rejoin::app {
 

@@ -15,9 +15,9 @@
 #include "sim/hosting/inspect/rejected_replies.hpp"
 #include "sim/hosting/inspect/separation.hpp"
 #include "sim/hosting/inspect/stall_watch.hpp"
-#include "sim/system/cluster.hpp"
 #include "sim/os/programs/captures.hpp"
 #include "sim/os/programs/file_keeper.hpp"
+#include "sim/system/cluster.hpp"
 
 namespace rejoin::sim {
 

@@ -9,8 +9,8 @@
 #include "model/input_error.hpp"
 #include "model/text/strings.hpp"
 #include "model/value_name.hpp"
-#include "sim/servers/clients/client_files.hpp"
 #include "sim/os/programs/captures.hpp"
+#include "sim/servers/clients/client_files.hpp"
 
 namespace rejoin::sim::real {
 

@@ -13,6 +13,7 @@
 #include "sim/hosting/exit_diagnosis.hpp"
 #include "sim/hosting/inspect/stall_watch.hpp"
 #include "sim/os/code_witness.hpp"
+#include "sim/os/programs/file_keeper.hpp"
 #include "sim/servers/host/container/node_options.hpp"
 #include "sim/servers/host/date_hint.hpp"
 #include "sim/servers/host/life.hpp"
@@ -28,7 +29,6 @@
 #include "sim/servers/linux/filesystem/storage/shown_files.hpp"
 #include "sim/servers/linux/network/tcp/tcp.hpp"
 #include "sim/servers/linux/tracer/processor.hpp"
-#include "sim/os/programs/file_keeper.hpp"
 
 namespace rejoin::sim::real {
 

@@ -16,6 +16,7 @@
 #include "sim/hosting/attach/cluster_state.hpp"
 #include "sim/hosting/crash_output.hpp"
 #include "sim/kernel/resident.hpp"
+#include "sim/os/programs/captures.hpp"
 #include "sim/servers/host/container/variables.hpp"
 #include "sim/servers/host/machine_settings.hpp"
 #include "sim/servers/linux/debug/sanitizer_report.hpp"
@@ -24,7 +25,6 @@
 #include "sim/servers/linux/filesystem/storage/storage.hpp"
 #include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/servers/linux/network/network.hpp"
-#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::sim::real {
 

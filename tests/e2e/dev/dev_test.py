@@ -93,7 +93,7 @@ class Dev(unittest.TestCase):
         self.dev("run", "x.yaml", script="../dev")
         self.assertEqual(self.printed, f"{root}\n../dev rejoin\nrun\nx.yaml\n")
         (self.root / "bin/a b").symlink_to(self.root)
-        self.dev("rejoin", script="a b/dev", REJOIN_BUILD_DIR=f"{root}/build/quick")
+        self.dev("rejoin", script="a b/dev")
         self.assertEqual(self.printed, f"{root}/bin\na\\ b/dev rejoin\n")
 
     def test_only_the_first_build_says_how_long_it_takes_and_how_to_run_other_commands(self):
@@ -131,6 +131,11 @@ class Dev(unittest.TestCase):
         self.assertEqual((self.status, self.printed), (1, f"{self.root.resolve()}/bin\n../dev rejoin\nfuzz\na b.yaml\n"))
         self.assertRegex(self.calls, r"(?s)libsqlite3-dev.*-DREJOIN_LAST_PART=search.*--target rejoin-search")
         self.assertNotRegex(self.calls, "libssl|libproto|libarchive")
+
+    def test_a_named_build_gets_the_complete_program(self):
+        self.mock("../mine/rejoin")
+        self.dev("run", "--help", REJOIN_BUILD_DIR=f"{self.root}/mine")
+        self.assertIn("--target rejoin\nrejoin run --help\n", self.calls)
 
     def test_a_build_never_loses_a_part(self):
         (self.root / "build/quick/build.ninja").touch()
@@ -181,6 +186,12 @@ class Dev(unittest.TestCase):
         for flag, tiers in [("--all", "default --tier=extended"), ("--extended", "extended"), ("--nightly", "nightly")]:
             self.dev("test", flag)
             self.assertIn(f"run.py run build/quick --tier={tiers}\n", self.calls)
+        self.dev("test", "--nightly=store")
+        self.assertIn("run.py run build/quick --tier=nightly --part=store\n", self.calls)
+
+    def test_long_searches_get_the_optimized_build(self):
+        self.dev("test", "--campaign")
+        self.assertIn("run.py run build/release --tier=campaign\n", self.calls)
 
     def test_the_phases_are_timed_even_if_a_test_fails(self):
         self.mock("python3", '[ "$3" = needs ]')

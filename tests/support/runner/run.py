@@ -15,7 +15,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
-TIERS = ("default", "extended", "nightly")
+TIERS = ("default", "extended", "nightly", "campaign")
+# The parts of the nightly tier, by the start of a test's name. The first match applies.
+PARTS = {
+    "sanitizers": r"e2e/builds: .* under ASan",
+    "sources": r"e2e/builds|rules/",
+    "builds": r"bench|e2e/install|oracles/digests|page",
+    "servers": r"e2e/(deployments|machine|protocols|servers)|oracles/(defects|linux)|sim/servers",
+    "store": r"",
+}
 SKIPS = "support/runner/skips.txt"
 SLOWEST_SHOWN = 20
 STRING = r'"(?:[^"\\]|\\.)*"'
@@ -31,6 +39,9 @@ class Test:
     tier: str
     needs: tuple[str, ...]
     file: str = ""  # of a doctest case, relative to tests/
+
+    def part(self) -> str:
+        return next(part for part, start in PARTS.items() if re.match(start, self.name))
 
     def alias(self, aliases: list[tuple[str, str]]) -> str:
         folder, colon, claim = self.name.partition(":")
@@ -192,10 +203,14 @@ def main() -> int:
         choices=TIERS,
         help="run this tier, fail on undeclared skips and list the slowest tests; may be repeated",
     )
+    parser.add_argument("--part", choices=PARTS, help="only the tests of this part")
     parser.add_argument("--name", help="only the tests whose name or alias contains or matches this")
     parser.add_argument("--sources", type=Path, default=Path(__file__).resolve().parents[2])
     args = parser.parse_args()
     chosen = select(known_tests(args.sources, args.build), set(args.tiers), args.name)
+    chosen = [test for test in chosen if args.part in (None, test.part())]
+    if not chosen and args.part:
+        parser.error(f"no selected test belongs to the part {args.part}")
     if not chosen:
         within = f" (tiers searched: {', '.join(args.tiers)})" if args.tiers else ""
         print(f"error: no test has `{args.name}` in its name, which is `FOLDER: claim`{within}", file=sys.stderr)
@@ -203,7 +218,7 @@ def main() -> int:
     if args.action == "needs":
         print(*dict.fromkeys(need for test in chosen for need in test.needs), sep="\n")
         return 0
-    numbers = ctest_numbers(args.build, chosen, args.name is None)
+    numbers = ctest_numbers(args.build, chosen, args.name is None and args.part is None)
     return 0 if run(args.sources, args.build, numbers, has_tiers=bool(args.tiers)) else 1
 
 

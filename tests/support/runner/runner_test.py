@@ -62,6 +62,13 @@ class Runner(unittest.TestCase):
         self.says(0, "3 passed, 0 failed, 1 skipped", "run", *ALL, "--tier=nightly")
         self.says(2, "tiers searched: nightly", "needs", "--tier=nightly", "--name=passes")
 
+    def test_the_parts_of_the_nightly_tier_run_separately_and_campaigns_only_on_request(self):
+        self.configure('rejoin_test("page: all" TIER nightly COMMAND true)\nrejoin_test("b: long" TIER campaign COMMAND true)')
+        for flags, test in ((["--tier=nightly", "--part=builds"], "page: all"), (["--tier=campaign"], "b: long"),
+                            (["--tier=nightly", "--part=store"], "b: slow in another build")):
+            self.assertIn(test, self.says(0, "1 passed, 0 failed", "run", *flags))
+        self.says(2, "no selected test belongs to the part servers", "run", "--tier=nightly", "--part=servers")
+
     def test_aliases_and_paths_select_tests(self):
         self.configure(
             'rejoin_test("oracles/linux: tcp" TIER default PACKAGES linux COMMAND true)\n'

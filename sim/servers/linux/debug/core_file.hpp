@@ -1,8 +1,8 @@
 // Writes the core file of a process, as core(5) and fs/binfmt_elf.c describe it.
 #pragma once
 
-#include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/os/programs/captures.hpp"
+#include "sim/servers/linux/kernel/linux.hpp"
 
 namespace rejoin::sim::real {
 

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <algorithm>
+#include "sim/os/programs/captures.hpp"
 #include "sim/servers/linux/network/message_names.hpp"
 #include "sim/servers/linux/network/tcp/segment.hpp"
-#include "sim/os/programs/captures.hpp"
 
 namespace rejoin::sim::real {
 

@@ -8,8 +8,8 @@
 #include <cstring>
 
 #include "sim/os/descriptor.hpp"
-#include "sim/servers/linux/syscalls/arguments.hpp"
 #include "sim/os/programs/file_keeper.hpp"
+#include "sim/servers/linux/syscalls/arguments.hpp"
 
 namespace rejoin::sim::real {
 

@@ -3,8 +3,8 @@
 #include <sys/syscall.h>
 #include <algorithm>
 #include "model/random.hpp"
-#include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/os/programs/known_spins.hpp"
+#include "sim/servers/linux/kernel/linux.hpp"
 
 namespace rejoin::sim::real {
 

@@ -6,11 +6,11 @@
 #include "model/printable.hpp"
 #include "model/random.hpp"
 #include "model/time.hpp"
+#include "sim/os/programs/activity.hpp"
+#include "sim/os/programs/known_spins.hpp"
 #include "sim/servers/linux/filesystem/file_system.hpp"
 #include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/servers/linux/tracer/guest_watch.hpp"
-#include "sim/os/programs/activity.hpp"
-#include "sim/os/programs/known_spins.hpp"
 
 namespace rejoin::sim::real {
 

@@ -11,9 +11,9 @@
 #include "model/algo.hpp"
 #include "model/check.hpp"
 #include "model/printable.hpp"
+#include "sim/os/programs/known_spins.hpp"
 #include "sim/servers/linux/kernel/linux.hpp"
 #include "sim/servers/linux/shortcuts/page.h"
-#include "sim/os/programs/known_spins.hpp"
 
 namespace rejoin::sim::real {
 
