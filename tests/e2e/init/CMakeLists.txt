@@ -8,14 +8,15 @@ foreach(language toolchain IN ZIP_LISTS languages toolchains)
     list(APPEND needs rejoin_archive rejoin_main PROPERTIES RESOURCE_LOCK install)
   endif()
   set(script ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language} ${rejoin} ${PROJECT_BINARY_DIR})
-  set(shrink yes)
-  if(language MATCHES "^(python|go|typescript)$")
-    set(shrink no)
-    rejoin_test("e2e/init: the search shrinks the failure of the store in ${language}" TIER nightly ${needs}
-      COMMAND ${script})
+  # The stores share their design, so the one that runs fastest stands for all in the search.
+  set(search_tier extended)
+  if(NOT language STREQUAL c)
+    set(search_tier campaign)
+    rejoin_test("e2e/init: the store in ${language} builds, survives crashes and has its mistake"
+      TIER extended ${needs} COMMAND env SEARCH=no ${script})
   endif()
-  rejoin_test("e2e/init: the search finds the mistake in the store in ${language}" TIER extended ${needs}
-    COMMAND env SHRINK=${shrink} ${script})
+  rejoin_test("e2e/init: the search finds and shrinks the mistake in the store in ${language}"
+    TIER ${search_tier} ${needs} COMMAND ${script})
 endforeach()
 
 rejoin_test("e2e/init: its scenario finds the textbook mistakes of a quorum store" TIER nightly
