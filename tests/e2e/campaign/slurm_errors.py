@@ -3,14 +3,15 @@
 import os
 import unittest
 
-from rig import HERE, SEARCH, Case, wait_for
+from rig import HERE, TINY, Case, wait_for
 
-WORDS = [*SEARCH, "--runs=3", "--no-shrink", "--on=slurm", "--chunk-size=1"]
+WORDS = ["fuzz", "tiny.yaml", "--save-dir=found", "-j1", "--runs=3", "--no-shrink", "--on=slurm", "--chunk-size=1"]
 
 
 class SlurmErrors(Case):
     def setUp(self):
         super().setUp()
+        (self.folder / "tiny.yaml").write_text(TINY)
         # Otherwise the search of PATH would go on to a real Slurm.
         self.assertTrue(os.access(HERE / "mock/slurm", os.X_OK))
         for tool in ("sbatch", "squeue", "scancel", "scontrol"):

@@ -11,6 +11,10 @@ from pathlib import Path
 
 REJOIN = sys.argv.pop(1)
 SEARCH = ("fuzz", "t0-t5", "-j", 1, "--save-dir", "found")
+# Every seed fails, because node-3 misses a write.
+MISSED = {"cluster": {"partitions": 1}, "check": ["replicas-converge"], "limits": {"settle": "5s"},
+          "timeline": [{"label": "down", "at": "1s", "crash": "node-3"}, {"label": "missed", "write": "key-1"},
+                       {"label": "back", "restart": "node-3"}]}
 
 
 class Folder(unittest.TestCase):
@@ -51,7 +55,7 @@ class Folder(unittest.TestCase):
 class Results(Folder):
     def compare(self, status, name, flag):
         return self.call(status, "compare", self.scenario(name=name), "--sync", "none,rejoin-sync", "--seeds", 1,
-                         "--no-hazards", flag, "main")
+                         "--no-hazards", "--no-reruns", flag, "main")
 
     def test_each_name_has_its_own_baseline(self):
         names = ("节点重启", "网络分区", "a b", "a/b", "a-b", "x" * 100 + "1", "x" * 100 + "2")
@@ -69,10 +73,11 @@ class Results(Folder):
         self.compare(0, "a b", "--baseline")
 
     def test_a_slower_search_keeps_the_smaller_failure_and_the_lines_of_another(self):
-        slow = self.start(*SEARCH, "--seeds", "1..3", "--no-shrink", "--out", "jsonl", "--set", "timeline.T1.at=10m")
+        search = ("fuzz", self.scenario(**MISSED), "-j", 1, "--save-dir", "found", "--out", "jsonl")
+        slow = self.start(*search, "--seeds", "1..3", "--no-shrink", "--set", "timeline.down.at=30m")
         self.await_text(slow, "found/journal.jsonl", "begin")
         slow.send_signal(signal.SIGSTOP)
-        self.call(1, *SEARCH, "--seeds", "1001..1002", "--out", "jsonl")
+        self.call(1, *search, "--seeds", "1001..1002")
         shrunk = {file: file.read_text() for file in self.folder.glob("found/*/shrunk.yaml")}
         slow.send_signal(signal.SIGCONT)
         self.finish(1, slow)
@@ -80,7 +85,7 @@ class Results(Folder):
         self.assertEqual({file: file.read_text() for file in shrunk}, shrunk)
         lines = self.read("found/seeds.jsonl").splitlines()
         self.assertEqual(sorted(json.loads(line)["seed"] for line in lines), [1, 2, 3, 1001, 1002])
-        self.call(1, *SEARCH, "--runs", 1, "--out", "jsonl")
+        self.call(1, *search, "--runs", 1)
         self.assertEqual(self.read("found/seeds.jsonl").count("\n"), 1)
 
     def check_interrupted(self, formats):
@@ -105,7 +110,7 @@ class Results(Folder):
 
     def test_regressions_can_be_interrupted(self):
         self.scenario(trials=10_000, check=["no-duplicate-nodes"])
-        search = self.start(*SEARCH, "--runs", 1, "--regression", "case.json", "--out=json=-", "--out=junit=junit")
+        search = self.start(*SEARCH, "--runs", 1, "--no-shrink", "--regression", "case.json", "--out=json=-", "--out=junit=junit")
         self.assertIn("t0-t5", search.stdout.readline())
         search.send_signal(signal.SIGINT)
         self.assertIn("INTERRUPTED case", self.finish(130, search))

@@ -6,10 +6,11 @@ import re
 import shlex
 import unittest
 
-from files import Folder
+from files import MISSED, Folder
 
 FUZZ = "fuzz --runs 1 -j 1 --no-shrink"
 COMPARE = "compare --sync none,rejoin-sync --seeds 1 -j 1"
+BRIEFLY = "--no-hazards --no-reruns"
 
 
 class Commands(Folder):
@@ -30,7 +31,7 @@ class Commands(Folder):
                 file.write_bytes(before)
 
     def failing(self, **fields):
-        return super().scenario(extends="builtin:t0-t5.yaml", timeline=[], **fields)
+        return super().scenario(**MISSED, **fields)
 
 
 class Overwriting(Commands):
@@ -90,7 +91,7 @@ class Overwriting(Commands):
             self.protects(self.write(name, text), f"{command} ./{name} --save-dir new-{name}/..")
 
     def test_saved_failures_and_their_history_are_protected(self):
-        search = f"{FUZZ} t0-t5 --save-dir found"
+        search = f"{FUZZ} {self.failing()} --save-dir found"
         self.rejoin(1, search)
         saved = next(self.folder.glob("found/*/schedule.yaml"))
         for name in (saved, "found/history.sqlite"):
@@ -101,7 +102,7 @@ class Overwriting(Commands):
         self.rejoin(1, search)
 
     def test_only_save_baseline_replaces_a_baseline(self):
-        command, baseline = f"{COMPARE} {self.scenario(name='case')}", "results/baselines/case/main.json"
+        command, baseline = f"{COMPARE} {BRIEFLY} {self.scenario(name='case')}", "results/baselines/case/main.json"
         self.rejoin(0, f"{command} --save-baseline main")
         self.rejoin(0, f"{command} --baseline main --save-baseline main")
         self.protects(baseline, f"{command} --baseline main --out {baseline}")
@@ -114,7 +115,7 @@ class Baselines(Commands):
             return {"cluster": {"partitions": 2}, "timeline": [{"label": "more", "after": "1s", "write": key}]}
         self.scenario(cluster={"partitions": 1}, timeline=[{"label": "load", "write": "key-1"}],
                       incidents={"first": incident("key-1"), "second": incident(second)})
-        return self.rejoin(status, f"{COMPARE} case.json {flags}")
+        return self.rejoin(status, f"{COMPARE} {BRIEFLY} case.json {flags}")
 
     def test_every_incident_counts(self):
         for flags in ("", "--set timeline.more.after=2s"):

@@ -12,6 +12,7 @@ from pathlib import Path
 
 REJOIN = sys.argv.pop(1)
 SECOND = 10**9
+SLOW_RAFT = {"heartbeat": "1s", "election": "3s..6s"}
 FAILING = ["t0-t5", "cases/primary-behind-partition", "cases/why-clock-behind", "cases/why-cut-off",
            "cases/why-lost-message", "cases/why-not-synced", "cases/primary-unclean-election", "cases/dead-voters-count"]
 
@@ -76,8 +77,8 @@ class Runs(Pages):
     def test_the_parts_of_a_cause_are_the_sentences_of_the_terminal(self):
         for name in FAILING:
             with self.subTest(name):
-                causes = json.loads(self.rejoin("run", name, "--no-expect", "--format", "json"))["causes"]
-                shown = self.page("run", name, "--no-expect")["causes"]
+                shown = self.page("run", name, "--no-expect", "--out", "json=report.json")["causes"]
+                causes = json.loads((self.folder / "report.json").read_text())["causes"]
                 self.assertEqual({each["failure"]: "".join(part["text"] for part in each["parts"]) for each in shown}, causes)
 
     def test_the_cut_links_are_those_of_generated_partitions(self):
@@ -90,7 +91,8 @@ class Runs(Pages):
                 splits.append((start, draw.randint(1, 8), nodes[:border], nodes[border:]))
             steps = [{"at": f"{start}s", "partition": [[f"node-{n + 1}" for n in side] for side in sides], "for": f"{length}s"}
                      for start, length, *sides in sorted(splits)]
-            cuts = self.page("run", self.write("case.json", cluster={"nodes": 5}, timeline=[{"write": "a"}, *steps]))["cuts"]
+            cuts = self.page("run", self.write("case.json", cluster={"nodes": 5, "partitions": 1}, raft=SLOW_RAFT,
+                                               timeline=[{"write": "a"}, *steps]))["cuts"]
             for second in range(30):
                 at = second * SECOND + SECOND // 2
                 expected = {link for start, length, one, other in splits if start <= second < start + length
@@ -148,7 +150,15 @@ class Runs(Pages):
 
 
 class Searches(Pages):
-    SEARCH = ("fuzz", "t0-t5", "--runs", 2, "--no-shrink", "--save-dir", "found")
+    SEARCH = ("fuzz", "stale.json", "--runs", 2, "--no-shrink", "--save-dir", "found")
+    CHECKS = ("no-stale-read", "replicas-converge")
+
+    def setUp(self):
+        super().setUp()
+        self.write("stale.json", cluster={"partitions": 1}, check=self.CHECKS, limits={"settle": "5s"}, timeline=[
+            {"label": "down", "at": "1s", "crash": "node-3"}, {"label": "missed", "write": "a"},
+            {"label": "back", "restart": "node-3"},
+            {"label": "read", "after": "1s", "read": {"key": "a", "via": "node-3", "direct": True}}])
 
     def test_each_failure_comes_with_the_run_that_its_command_repeats(self):
         page = self.page(*self.SEARCH)
@@ -160,8 +170,8 @@ class Searches(Pages):
 
     def test_saved_failures_and_regression_files_that_fail_are_shown(self):
         self.rejoin(*self.SEARCH)
-        good = self.write("good.json", extends="builtin:seed/t0-t5.yaml")
-        bad = self.write("bad.json", extends="builtin:seed/t0-t5.yaml", expect={"violates": []})
+        good = self.write("good.json", extends="stale.json", expect={"violates": self.CHECKS})
+        bad = self.write("bad.json", extends="stale.json")
         page = self.page(*self.SEARCH, "--regression", good, "--regression", bad)
         self.assertTrue(page["replayed"])
         self.assertEqual([(each["file"], each["verdict"]) for each in page["others"]], [(good, "pass"), (bad, "fail")])
@@ -171,28 +181,32 @@ class Searches(Pages):
 
 
 class Anomalies(Pages):
-    def violation(self, transactions, model):
-        lines = [{"process": n, "type": "ok", "f": "txn", "value": each} for n, each in enumerate(transactions)]
-        (self.folder / "history.jsonl").write_text("\n".join(map(json.dumps, lines)))
-        page = self.page("check", "history.jsonl", "--model", "rw-register", "--consistency-models", model)
-        return next(iter(page["files"][0]["violations"]), None)
+    def violations(self, *histories):
+        """Returns the first violation of serializability in each history, or None."""
+        names = [f"{n}.jsonl" for n in range(len(histories))]
+        for name, transactions in zip(names, histories, strict=True):
+            lines = [{"process": n, "type": "ok", "f": "txn", "value": each} for n, each in enumerate(transactions)]
+            (self.folder / name).write_text("\n".join(map(json.dumps, lines)))
+        page = self.page("check", *names, "--model", "rw-register", "--consistency-models", "serializable")
+        return [next(iter(each["violations"]), None) for each in page["files"]]
 
     def test_write_skew_between_registers_has_its_graph_and_its_name(self):
-        found = self.violation([[["w", "ann", 1], ["w", "bob", 1]], [["r", "bob", 1], ["w", "ann", 2]],
-                                [["r", "ann", 1], ["w", "bob", 2]]], "serializable")
+        (found,) = self.violations([[["w", "ann", 1], ["w", "bob", 1]], [["r", "bob", 1], ["w", "ann", 2]],
+                                    [["r", "ann", 1], ["w", "bob", 2]]])
         self.assertEqual((found["code"], found["anomaly"]), ("no-valid-order", "G2-item (write skew)"))
         self.assertEqual([edge["kind"] for edge in found["diagram"]["edges"]], ["rw", "rw"])
         self.assertEqual({item["name"] for item in found["diagram"]["items"]}, {"line 2", "line 3"})
 
     def test_every_edge_of_a_generated_history_without_an_order_is_possible(self):
-        draw, drawn = random.Random(1), 0
+        draw, histories, drawn = random.Random(1), [], 0
         for _ in range(120):
             values, history = {key: [1] for key in "xyz"}, [[["w", key, 1] for key in "xyz"]]
             for n in range(2, 7):
                 read, written = draw.sample("xyz", 2)
                 history.append([["r", read, draw.choice(values[read])], ["w", written, n]])
                 values[written].append(n)
-            found = self.violation(history, "serializable")
+            histories.append(history)
+        for history, found in zip(histories, self.violations(*histories), strict=True):
             if not found or found["code"] != "no-valid-order":
                 continue
             drawn += 1

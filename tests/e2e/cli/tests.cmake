@@ -16,13 +16,13 @@ rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default
 rejoin_test("oracles/procedures: the oracle tells good histories from bad ones" TIER default
   COMMAND python3 -B ${here}/oracles/procedures/self_test.py)
 rejoin_test("oracles/procedures: reports on generated timelines agree with the oracle" TIER default
-  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..400)
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..100)
 rejoin_test("oracles/procedures: corrected reports keep their exact counts" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/saved.py ${rejoin} corrected_reports)
 rejoin_test("oracles/procedures: timelines that corrected the oracle keep their exact counts" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/saved.py ${rejoin} corrected_oracle)
 rejoin_test("oracles/procedures: reports on thousands of timelines agree with it" TIER nightly
-  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 401..6000)
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 101..6000)
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default
   TARGETS rejoin rejoin_test_released PACKAGES git
   COMMAND env REJOIN_TEST_RELEASED=$<TARGET_FILE:rejoin_test_released>

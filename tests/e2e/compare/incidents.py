@@ -1,6 +1,8 @@
-"""A question with several incidents, and the built-in one about the usual sync designs."""
+"""A question with several incidents, and the built-in one about the usual sync designs.
 
-import json
+caveats.py compares WHICH_SYNC with the answer to that question.
+"""
+
 import shlex
 import unittest
 
@@ -49,17 +51,9 @@ def matrix(found):
 
 
 class Incidents(Comparison):
-    def test_which_sync(self):
-        found, = json.loads(rejoin("compare", "which-sync", "--seeds", 2, *self.flags, "--out", "json=-").stdout)["recommendations"]
-        self.assertEqual(matrix(found), WHICH_SYNC)
-        self.assertEqual(found["winners"], ["merge+hints"])
-        for each in found["candidates"]:
-            for cell in [each, *each["incidents"]]:
-                self.assertEqual(sum(cell["ledger"].values()), cell["cost"])
-                self.assertEqual(bool(cell["cause"]), cell["reason"] is not None, cell)
-
     def test_the_split_of_which_sync_fits_any_number_of_nodes(self):
-        done = rejoin("compare", "which-sync", "--sync", "full-sync", "--set", "cluster.nodes=5", "--seeds", 1)
+        done = rejoin("compare", "which-sync", "--sync", "full-sync", "--set", "cluster.nodes=5", "--seeds", 1,
+                      *self.flags)
         self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_each_sketch_runs_the_first_incident_with_the_versions_that_it_needs(self):
@@ -71,7 +65,8 @@ class Incidents(Comparison):
     def test_a_comparison_that_lacks_versions_names_the_command_that_works(self):
         done = rejoin("compare", "t0-t5", "--sync", "none,versioned-merge,read-repair", "--seeds", 1)
         self.assertEqual(done.returncode, 2)
-        self.assertIn("Best: versioned-merge", rejoin(*shlex.split(done.stderr.split("versions: ")[-1])[1:]).stdout)
+        suggested = shlex.split(done.stderr.split("versions: ")[-1])[1:]
+        self.assertIn("Best: versioned-merge", rejoin(*suggested, *self.flags).stdout)
 
     def test_the_winner_qualifies_in_all_and_costs_their_mean(self):
         found = self.only(QUESTION)

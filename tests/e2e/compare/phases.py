@@ -39,18 +39,18 @@ class Phases(Comparison):
     def test_eight_offsets_give_one_answer(self):
         for seed in range(GENERATED):
             settings = drawn(seed)
-            for eighth in range(8):
-                start = 30 + settings["slow"] * eighth // 8
-                found = self.only(QUESTION.format(**settings), *ONE_SEED, "--set", f"timeline.fault.at={start}s")
-                self.assertEqual(ranks(found), {"fast": "best", "slow": "disqualified"}, (settings, start))
+            starts = ",".join(f"{30 + settings['slow'] * eighth // 8}s" for eighth in range(8))
+            found = self.document(QUESTION.format(**settings), *ONE_SEED, "--vary", f"timeline.fault.at={starts}")
+            self.assertEqual([ranks(each) for each in found["recommendations"]],
+                             [{"fast": "best", "slow": "disqualified"}] * 8, settings)
 
     def test_the_time_is_the_worst_that_moving_the_fault_finds(self):
         starts = ",".join(f"{start}s" for start in range(81, 241, 4))
         for change in {}, {"length": 4}, {"fault": "crash"}:
             question = QUESTION.format(**{**USUAL, **change, "limit": 150})
-            moved = self.document(question, *ONE_SEED, "--vary", f"timeline.fault.at={starts}",
+            moved = self.document(re.sub("  fast: .*\n", "", question), *ONE_SEED, "--vary", f"timeline.fault.at={starts}",
                                   "--set", "goal={ require: { converged-after: any } }")
-            longest = max(run["metrics"]["converged_after_ns"] for run in moved["strategies"][1]["runs"])
+            longest = max(run["metrics"]["converged_after_ns"] for run in moved["strategies"][0]["runs"])
             best = self.only(question, *ONE_SEED)["candidates"][0]
             self.assertEqual(best["name"], "slow")
             self.assertAlmostEqual(best["worst"]["converged_after_ns"], longest, delta=4.5e9, msg=change)

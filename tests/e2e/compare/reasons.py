@@ -230,7 +230,7 @@ class Cases(Confirming):
 
     def test_every_format_has_the_parts(self):
         scenario = cluster([self.CRASH, writes(5)], {"copy": "rejoin-sync", "nothing": "none"}, {"minimize": "converged-after"})
-        words = ("compare", scenario, "--runs", "1", "--no-hazards", "--out")
+        words = ("compare", scenario, "--runs", "1", "--no-hazards", "--no-reruns", "--out")
         copied, never = csv.DictReader(output(*words, "csv=-").splitlines())
         self.assertEqual(sum(int(copied["converged_" + part]) for part in PARTS), int(copied["converged_after_ns"]))
         self.assertEqual(never["converged_transfer_ns"], "")

@@ -31,6 +31,7 @@ candidates:
 """
 LENGTHS = "conditions: { timeline.back.after: [40s, 2s, 4s] }\n"
 QUESTION = OUTAGE + CANDIDATES
+WITH_INTERVALS = ("--seeds", 6)  # the fewest that give a 95% interval
 
 
 def ranks(recommendation):
@@ -41,7 +42,7 @@ class Comparison(Case):
     flags: tuple[str, ...] = ("--no-hazards", "--no-reruns")  # caveats.py and reasons.py test those
 
     def compare(self, text, *words, status=0):
-        seeds = () if "--seeds" in words else ("--seeds", 6)
+        seeds = () if "--seeds" in words else ("--seeds", 1)
         done = rejoin("compare", self.file(text), *seeds, *self.flags, *words)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done
@@ -59,7 +60,7 @@ class Comparison(Case):
 
 class Recommendations(Comparison):
     def test_the_cheapest_candidate_that_converges_wins(self):
-        document = self.document(QUESTION)
+        document = self.document(QUESTION, *WITH_INTERVALS)
         (found,) = document["recommendations"]
         self.assertEqual(ranks(found), {"hints": "best", "copy": "beaten", "nothing": "disqualified"})
         self.assertEqual((found["best"], found["runner_up"]), ("hints", "copy"))
@@ -71,7 +72,7 @@ class Recommendations(Comparison):
 
     def test_the_first_screen_says_where_the_winner_changes(self):
         self.flags = ("--no-hazards",)
-        lines = self.compare(QUESTION + LENGTHS).stdout.splitlines()
+        lines = self.compare(QUESTION + LENGTHS, *WITH_INTERVALS).stdout.splitlines()
         self.assertEqual(lines[2], "Best by time until back: hints from 2s to 4s; copy at 40s.")
         self.assertLess(len(lines), 30)
         self.assertIn("hints does not converge (sync.hinted-handoff.window=20s drops hints", " ".join(" ".join(lines).split()))
@@ -89,20 +90,22 @@ class Recommendations(Comparison):
 
     def test_equal_candidates_are_tied(self):
         twins = OUTAGE + "candidates: { a: rejoin-sync, b: rejoin-sync }"
-        self.assertEqual(self.only(twins)["winners"], ["a", "b"])
+        self.assertEqual(self.only(twins, *WITH_INTERVALS)["winners"], ["a", "b"])
         self.assertIn("Best: a and b (tied)", self.text(twins))
 
     def test_it_says_when_none_qualifies(self):
         impossible = QUESTION + "goal: { require: { repair-bytes: { at-most: 10B } } }"
         self.assertIsNone(self.only(impossible)["best"])
-        self.assertIn("No candidate qualifies.", self.text(impossible))
-        self.assertIn("copy misses the limit on repair bytes", self.text(impossible))
+        text = self.text(impossible)
+        self.assertIn("No candidate qualifies.", text)
+        self.assertIn("copy misses the limit on repair bytes", text)
 
     def test_one_bad_seed_disqualifies(self):
-        runs = self.document(QUESTION)["strategies"][2]["runs"]
-        slowest = max(run["metrics"]["converged_after_ns"] for run in runs)
+        runs = self.document(QUESTION, "--seeds", 3)["strategies"][2]["runs"]
+        *_, second, slowest = sorted(run["metrics"]["converged_after_ns"] for run in runs)
+        self.assertLess(second, slowest)
         for limit, rank in ((slowest, "best"), (slowest - 1, "disqualified")):
-            found = self.only(QUESTION + f"goal: {{ require: {{ converged-after: {{ at-most: {limit}ns }} }} }}")
+            found = self.only(QUESTION + f"goal: {{ require: {{ converged-after: {{ at-most: {limit}ns }} }} }}", "--seeds", 3)
             self.assertEqual(ranks(found)["hints"], rank)
 
     def test_the_goal_chooses_the_metric_and_can_drop_a_default(self):

@@ -93,11 +93,11 @@ class Project(Stored):
                                  dict.fromkeys(slugs, ("found in campaign 1", campaigns + 1)))
 
     def test_text_and_new_files_have_the_current_names_and_json_has_the_documented_ones(self):
-        text = self.rejoin(1, "run", "old-names.yaml", "-v", "--out", "markdown=-").stdout
-        text += self.rejoin(1, "run", "old-names.yaml", "-v").stdout
+        text = self.rejoin(1, "run", "old-names.yaml", "-v", "--out", "markdown=run.md", "--out", "json=run.json").stdout
+        text += (self.project / "run.md").read_text()
         self.assertIn("violated checked-by, no-stale-read", text)
         self.assertNotRegex(text, "judged-by|broke |last phase")
-        report = self.report(1, "run", "old-names.yaml")
+        report = json.loads((self.project / "run.json").read_text())
         self.assertNotIn("checked-by", json.dumps(report))
         self.assertEqual(report["runs"][0]["says"], "broke judged-by, no-stale-read")
         self.assertIn("judged-by", report["judged"])
@@ -115,7 +115,7 @@ class Project(Stored):
                               (f"incidents.yaml --sync rejoin-sync --baseline flags {old}", 5),
                               (f"incidents.yaml --sync rejoin-sync --baseline flags {new}", 5)):
             with self.subTest(words):
-                compare = "compare", *words.split(), "--seeds", 1, "-j1"
+                compare = "compare", *words.split(), "--seeds", 1, "-j1", "--no-hazards"
                 done = self.rejoin(0, *compare, "--out", "json=-")
                 self.assertNotIn("cannot verify", done.stderr)
                 figures = json.loads(done.stdout)["baseline"]["figures"]

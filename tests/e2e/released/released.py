@@ -20,6 +20,15 @@ OLD = Path(__file__).resolve().parent / "71a3cc35"
 VERSION_8 = OLD.with_name("99783700")
 ACTION = OLD.parents[3] / ".github/actions/rejoin/fuzz.sh"
 STORE_FAILURE = "results/fuzz/store/linearizable-f7de094b/shrunk.yaml"
+# In the store of `init`, an isolated node takes over as primary and answers from its own copy.
+MISSED_WRITE = """format: 1
+cluster: { nodes: 3, system: { handler: python3 node.py } }
+timeline:
+  - { at: 1s, isolate: node-3 }
+  - { write: { keys: key-1, via: node-1 } }
+  - { after: 2s, read: { keys: key-1, via: node-3 } }
+check: [no-stale-read]
+"""
 
 
 class Released(unittest.TestCase):
@@ -62,7 +71,8 @@ class Released(unittest.TestCase):
     def test_a_new_failure_finds_its_program_from_another_branch_of_the_repository(self):
         subprocess.run(["git", "init", "-q", self.project], check=True)
         self.rejoin("init", "server")
-        self.rejoin("fuzz", "scenario.yaml", "-x", "--no-shrink", status=1, cwd="server")
+        (self.project / "server/store.yaml").write_text(MISSED_WRITE)
+        self.rejoin("fuzz", "store.yaml", "--runs", 1, "--no-shrink", "--reseeds", 0, status=1, cwd="server")
         saved = next(self.project.glob("server/results/fuzz/store/*/schedule.yaml"))
         self.assertNotIn("other-simulation-version", self.still_fails(self.place(saved, "regressions/a.yaml")))
 
