@@ -14,7 +14,8 @@ class Audits(Case):
 
     def test_an_audit_does_not_change_the_run(self):
         for replicate in "quorum", "primary", "{ raft: { reads: lease } }":
-            plain, audited = (self.report("seed/t0-t5", f"replicate={replicate}", f"limits.audit={on}") for on in ("false", "true"))
+            plain, audited = (self.report("base", "cluster.partitions=4", f"replicate={replicate}", f"limits.audit={on}")
+                              for on in ("false", "true"))
             self.assertEqual((plain["digest"], plain["metrics"]), (audited["digest"], audited["metrics"]))
             self.assertGreater(audited["judged"]["replica-states-match"], 0)
 
@@ -45,7 +46,7 @@ features: { membership.detector: [swim] }
     def test_tiny_pages_need_more_messages_for_the_same_repair(self):
         for sync in "merkle", "digest-list":
             settings = (f"sync={sync}", "versions=timestamp", "cluster.partitions=1", "limits.audit=true")
-            usual, tiny = (self.report("seed/t0-t5", *settings, f"fetch.page={page}") for page in (4096, 1))
+            usual, tiny = (self.report("base", *settings, f"fetch.page={page}") for page in (4096, 1))
             self.assertEqual(tiny["violations"], [])
             self.assertGreater(tiny["metrics"]["repair_messages"], usual["metrics"]["repair_messages"], sync)
 

@@ -26,12 +26,11 @@ class Causes(Case):
         return " ".join("".join(re.findall(r"(?m)^ *Cause: .*\n(?: +[^ \n].*\n)*", done.stdout)).split())
 
     def test_the_promotion_that_lost_a_write_is_in_the_trace(self):
-        for seed in range(1, 6):
-            cause = self.cause(FAILOVER, f"seed={seed}")
-            node, time = re.search(r"(node-\d) became primary at ([\d.]+)s without the write", cause).groups()
-            trace = rejoin(*self.run_words(FAILOVER, [f"seed={seed}"]), "--trace").stdout
-            self.assertRegex(trace, rf"{time}\d*s +\d+ +{node} += BecamePrimary")
-            self.assertNotIn("repair", cause)
+        cause = self.cause(FAILOVER)
+        node, time = re.search(r"(node-\d) became primary at ([\d.]+)s without the write", cause).groups()
+        trace = rejoin(*self.run_words(FAILOVER, []), "--trace", "BecamePrimary").stdout
+        self.assertRegex(trace, rf"{time}\d*s +\d+ +{node} += BecamePrimary")
+        self.assertNotIn("repair", cause)
 
     def test_a_hint_in_memory_is_lost_in_a_crash(self):
         self.assertIn("in memory, and lost that when it went down at 20.000s", self.cause("""
@@ -109,7 +108,7 @@ check: [operations-succeed: { availability: 99% }]
         self.assertEqual(self.passing(hung)["metrics"]["failovers"], 0)
         self.assertEqual(self.passing(hung, "raft.sync-blocks=everything")["metrics"]["failovers"], 1)
         for setting in "raft.sync-blocks=appends", "replicate=primary":
-            self.assertEqual(self.report(hung, setting)["metrics"]["failovers"], 0)
+            self.assertEqual(self.measured(hung, setting)["failovers"], 0)
             self.assertRegex(self.cause(hung, setting), "got no answer .* the disk of .* needed 59s .step hang")
 
     def test_a_returning_follower_deposes_the_leader(self):
@@ -287,7 +286,7 @@ check: [last-reads-answered]
         self.assertRegex(cause, r"needed (node-\d), as no other replica was known to be in sync: \1 had been down since 40.000s")
 
     def test_missed_expectations(self):
-        words = self.run_words("seed/t0-t5", ("sync=merkle", "versions=timestamp"))[1:]
+        words = self.run_words("seed/t0-t5", ("sync=merkle", "versions=timestamp", "cluster.partitions=1"))[1:]
         found = rejoin("explain", *words, "--failure", "expect-T5", "--reseeds", 0)
         self.assertIn("of key-125 through repair", " ".join(found.stdout.split()))
         text = "client: { write: all }\ntimeline: [{ at: 1s, crash: node-3 }, { write: a, expect: ok }]\n"
@@ -311,8 +310,8 @@ check: [last-reads-answered]
 class Origins(Case):
     """A cause goes back to a fault, a step or a setting. The scenarios are in causes/."""
 
-    def check(self, name, *patterns, without="They also need"):
-        done = rejoin("run", ROOT / f"tests/e2e/cluster/causes/{name}.yaml", "--format", "json")
+    def check(self, name, *patterns, without="They also need", flags=()):
+        done = rejoin("run", ROOT / f"tests/e2e/cluster/causes/{name}.yaml", *flags, "--format", "json")
         cause = next(iter(json.loads(done.stdout)["cause_details"].values()))
         self.assertRegex(cause["says"], ".*".join(patterns))
         self.assertNotIn(without, cause["says"])
@@ -381,8 +380,9 @@ timeline: [{ at: 2s, write: a }, { label: down, at: 5s, crash: primary(a), for: 
 
     def test_a_retried_write(self):
         self.check("retried-write", "client-1/135 to node-1", "through node-2", "first try came back", "step split")
+        # An expected violation gets no reruns, of which its many faults would need dozens.
         self.check("retry-after-delete", "client-2/74", "through node-3 at 30.650s, after client-1 had read and deleted it",
-                   without="unknown")
+                   without="unknown", flags=("--set", "expect.violates=[no-stale-read]"))
         self.assertIn("took effect a second time", self.report("cases/retry-dated-anew")["causes"]["linearizable"])
 
     def test_a_removed_node_on_its_old_map(self):

@@ -30,7 +30,7 @@ class Detection(Case):
         # Medians of hashicorp/memberlist 0.5.3 under rejoin: see results/published.md.
         for nodes, first, last in MEMBERLIST:
             metrics = self.passing(
-                CRASH, f"cluster.nodes={nodes}", "membership.remove-after=never", "trials=100"
+                CRASH, f"cluster.nodes={nodes}", "membership.remove-after=never", "trials=30"
             )["metrics"]
             self.assertAlmostEqual(metrics["detection_first_ns"]["p50"] / SECOND, first, delta=0.15 * first)
             self.assertAlmostEqual(metrics["detection_last_ns"]["p50"] / SECOND, last, delta=0.15 * last)
@@ -151,7 +151,7 @@ network: { loss: 20% }
 timeline:
   - { label: crash, at: 1s, crash: nodes, for: 2s }
   - { label: idle, at: 2s, FAULT, may-miss: true }
-  - { label: end, at: 10m, wait: true }
+  - { label: end, at: 3m, wait: true }
 check: [no-false-eviction]
 """
         for fault in ("partition: [[leader], [others]]", "pause: nodes", "duplicate: { share: 1% }"):

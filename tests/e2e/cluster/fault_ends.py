@@ -1,9 +1,11 @@
 """Soon after any fault has ended, the cluster is as fast as it is without that fault.
 
 Each fault that can end is injected with severe parameters under a load of large writes, with each
-kind of replication, and is ended in each way. The run is compared with the same run without it.
+kind of replication. The run is compared with the same run without it. The kinds of replication take
+turns at the ways to end a fault, which oracles/metamorphic/endings_test.cpp shows to be equivalent.
 """
 
+import itertools
 import os
 import re
 import unittest
@@ -148,12 +150,11 @@ class FaultEnds(Case):
             if severe.heals:
                 ways["heal"] = ([fault], [f"at: {END_MS}ms, heal: {{}}"])
             restart = [f"at: {END_MS + 1}ms, restart: node-2"] if severe.halts else []
-            for replication in REPLICATIONS:
-                for way, (begin, end) in ways.items():
-                    cases[name, replication, way] = (
-                        scenario(replication, severe.soon_ms, begin, end + restart),
-                        scenario(replication, severe.soon_ms, [], []),
-                    )
+            for replication, (way, (begin, end)) in zip(REPLICATIONS, itertools.cycle(ways.items())):
+                cases[name, replication, way] = (
+                    scenario(replication, severe.soon_ms, begin, end + restart),
+                    scenario(replication, severe.soon_ms, [], []),
+                )
         reports = self.run_all(text for pair in cases.values() for text in pair)
         for (name, replication, way), pair in cases.items():
             with self.subTest(fault=name, replication=replication, ended_by=way):

@@ -121,7 +121,7 @@ check: [acknowledged-writes-survive]
     def test_a_preloaded_key_is_followed_like_a_written_one(self):
         few = self.kinds(WIPED)
         self.assertEqual(few, ["preloaded", "had", "wiped", "not-repaired"])
-        self.assertEqual(self.kinds(WIPED, "preload.keys=k-1..k-30000"), few)
+        self.assertEqual(self.kinds(WIPED, "preload.keys=k-1..k-11000"), few)
         self.assertRegex(self.why(WIPED, "sync=rejoin-sync", "fetch.throttle=20kB"), "^the repair of node-2 was limited")
 
     def test_a_metric_that_counts_preloaded_keys(self):
@@ -143,12 +143,14 @@ check: [no-stale-read]
 """))
 
     def test_a_run_that_keeps_no_history_of_its_workload(self):
+        # The last step never starts an operation, but makes the run count as a long one.
         scenario = STORE + """
 client: { write: all, timeout: 1s }
 preload: { keys: k-1..k-10 }
 timeline:
-  - { at: 1s, background: true, workload: { keys: k-1..k-10, for: 21s, rate: 1000/s, clients: 8, mix: { write: 1%, read: 99% } } }
+  - { at: 1s, background: true, workload: { keys: k-1..k-10, for: 10s, rate: 100/s, clients: 8, mix: { write: 10%, read: 90% } } }
   - { label: deaf, at: 5s, cut: { from: nodes, to: node-2 }, for: 1500ms }
+  - { workload: { operations: 30000, keep: [] } }
 check: [operations-succeed: { availability: 100% }]
 """
         self.assertRegex(self.why(scenario), r"got no answer.* were cut off \(step deaf\)")

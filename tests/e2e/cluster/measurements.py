@@ -34,12 +34,13 @@ class Statistics(Case):
         self.assertTrue(0.15 < low < 0.25 < high < 0.35)
 
     def test_a_missed_expectation_fails_in_every_format(self):
+        narrow = WAIT.replace("trials: 400", "trials: 5").replace("100ms..300ms", "199ms..201ms").replace("280ms", "200ms")
         setting = "measure.wait.expect.mean=230ms"
-        report = self.report(WAIT, setting)
+        report = self.report(narrow, setting)
         self.assertEqual(report["verdict"], "fail")
         self.assertEqual([row["met"] for row in report["measurements"]], [False, True])
         self.assertRegex(report["unmet"][0], r"wait mean is [\d.]+ms, but 230ms within 4% was expected")
-        words = self.run_words(WAIT, [setting])
+        words = self.run_words(narrow, [setting])
         for more in ([], ["-v"], ["--out", "markdown=-"], [words[1]], ["--set", "trials=1"]):
             done = rejoin(*words, *more)
             self.assertEqual(done.returncode, 1)
@@ -47,7 +48,7 @@ class Statistics(Case):
         self.assertEqual(len(json.loads(rejoin(*words, "--out", "sarif=-").stdout)["runs"][0]["results"]), 1)
         self.assertEqual(rejoin(*words, "--no-expect").returncode, 0)
         self.assertEqual(rejoin(*words, "--bisect").returncode, 1)
-        self.assertEqual(rejoin(*self.run_words(WAIT, []), "--bisect").returncode, 0)
+        self.assertEqual(rejoin(*self.run_words(narrow, []), "--bisect").returncode, 0)
         self.assertIn("only `rejoin run` reports the measurements", rejoin("shrink", words[1]).stderr)
 
     def test_a_run_that_only_measures_can_be_verified(self):
@@ -58,8 +59,8 @@ class Statistics(Case):
         self.assertEqual(report["verdict"], "vacuous")
 
     def test_bounds_and_absolute_tolerances(self):
-        self.passing(WAIT, "measure.wait.expect=[{max: {at-most: 300ms}, min: {at-least: 100ms}}, {median: 200ms, within: 20ms}]")
-        self.assertEqual(self.report(WAIT, "measure.wait.expect=[{max: {at-most: 290ms}}]")["verdict"], "fail")
+        self.passing(WAIT, "trials=80", "measure.wait.expect=[{max: {at-most: 300ms}, min: {at-least: 100ms}}, {median: 200ms, within: 20ms}]")
+        self.assertEqual(self.report(WAIT, "trials=80", "measure.wait.expect=[{max: {at-most: 290ms}}]")["verdict"], "fail")
 
     def test_an_event_that_never_occurs_is_a_miss(self):
         report = self.report(WAIT, "measure.wait.to={removed: any}", "trials=3")
@@ -68,7 +69,8 @@ class Statistics(Case):
     def test_counts_metrics_and_latencies(self):
         found = rows(self.passing(WAIT, "network.latency=5ms", "network.bandwidth=0B", "disk={append: 0s, sync: 0s, bandwidth: 0B}",
                                   "measure.leaders={count: {leader: any}}", "measure.late={count: {leader: any}, from: first}",
-                                  "measure.writes={metric: acknowledged-writes, per: 4}", "measure.write={latency: second}"))
+                                  "measure.writes={metric: acknowledged-writes, per: 4}", "measure.write={latency: second}",
+                                  "trials=10", "measure.wait.expect=[{max: {at-most: 300ms}}]"))
         self.assertEqual(found["leaders", "mean"]["value"], 1)
         self.assertEqual(found["late", "mean"]["value"], 0)
         self.assertEqual(found["writes", "share"]["value"], 0.25)

@@ -150,6 +150,8 @@ timeline: [{ at: 2m, crash: node-3 }, { after: 1m, wait: true }]
 
     def test_the_page_of_a_long_run_counts_preloaded_keys_and_accuses_no_healthy_node(self):
         busy = """
+cluster: { partitions: 4 }
+raft: { heartbeat: 500ms, election: 1s..2s }
 versions: timestamp
 sync: merkle
 client: { write: quorum }
@@ -203,7 +205,7 @@ timeline: [{ at: 2s, workload: { for: 210s, rate: 100/s } }]
         self.assertEqual(report["metrics"]["missing_keys"], 2000)
 
     def test_a_missing_preloaded_key_is_explained(self):
-        path = self.file(WIPE)
+        path = self.file(WIPE.replace("key-2000", "key-200"))
         self.assertIn("key-1 was preloaded; node-3 had it, but its data was wiped at 9.995s (step back)", rejoin("run", path).stdout)
         self.assertNotIn("recorded the run died", rejoin("explain", path, "--reseeds", 1).stdout)
 

@@ -193,12 +193,12 @@ check: [acknowledged-writes-survive]
 
 
 class Hints(PresetCase):
-    # Slow heartbeats, health checks and retries make an outage of days cheap.
-    DAYS = ("limits.virtual-time=250h", "sync.hinted-handoff.retry=2m")
+    # Slow heartbeats, health checks, retries and comparisons make an outage of days cheap.
+    DAYS = ("limits.virtual-time=250h", "sync.hinted-handoff.retry=10m", "sync.merkle.period=7d")
     OUTAGE = """
 cluster: { nodes: 3, partitions: 1 }
-raft: { heartbeat: 2m, election: 5m..10m }
-membership: { interval: 2m }
+raft: { heartbeat: 8m, election: 20m..30m }
+membership: { interval: 2m, orphan-timeout: 30m }
 store: { fsync: always }
 timeline:
   - { label: fault, at: 1h, crash: node-2 }

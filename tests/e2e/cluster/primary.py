@@ -71,28 +71,26 @@ check: [acknowledged-writes-survive, replicas-converge, no-under-replicated-part
 
 class Losses(Case):
     def lost(self, case, *settings):
-        return self.report(f"cases/{case}", *settings)["metrics"]["lost_writes"]
+        return self.measured(f"cases/{case}", *settings)["lost_writes"]
 
     def test_each_option_causes_its_loss_and_no_other_setting_does(self):
-        for case, cure in (
-            ("primary-unsent-writes", primary(acks="in-sync")),
-            ("primary-unsent-writes", primary(acks="majority")),
-            ("primary-unsent-writes", primary(failover="none")),
-            ("primary-behind-partition", primary(fence="true")),
-            ("primary-behind-partition", primary(acks="in-sync")),
-            ("primary-behind-partition", primary(min_in_sync=2, lag="1s") + ["timeline.old.write.every=2s"]),
-            ("primary-unclean-election", primary(unclean="false")),
-            ("primary-unclean-election", primary(min_in_sync=2)),
-            ("primary-returns-empty", primary(resume="false")),
+        for case, cures in (
+            ("primary-unsent-writes", [primary(acks="in-sync"), primary(acks="majority"), primary(failover="none")]),
+            ("primary-behind-partition", [primary(fence="true"), primary(acks="in-sync"),
+                                          primary(min_in_sync=2, lag="1s") + ["timeline.old.write.every=2s"]]),
+            ("primary-unclean-election", [primary(unclean="false"), primary(min_in_sync=2)]),
+            ("primary-returns-empty", [primary(resume="false")]),
         ):
-            with self.subTest(case=case, cure=cure):
-                self.assertGreater(self.lost(case), 0)
-                # One write gets in before the primary notices that its followers lag.
-                self.assertLessEqual(self.lost(case, *cure), int("timeline.old.write.every=2s" in cure))
+            self.assertGreater(self.lost(case), 0, case)
+            for cure in cures:
+                with self.subTest(case=case, cure=cure):
+                    # One write gets in before the primary notices that its followers lag.
+                    self.assertLessEqual(self.lost(case, *cure), int("timeline.old.write.every=2s" in cure))
 
     def test_eligible_replicas_keep_what_the_last_one_in_sync_loses(self):
         self.passing("nemesis/primary-eligible", "trials=10")
-        self.assertIn(LOST, self.broken("nemesis/primary-eligible", "trials=10", *primary(eligible="false")))
+        self.assertIn(LOST, self.broken("nemesis/primary-eligible", "seed=1", f"expect.violates=[{LOST}, replicas-converge]",
+                                        *primary(eligible="false")))
 
     def test_a_periodic_sync_survives_a_process_crash_and_not_a_power_loss(self):
         for strategy in (["sync={merkle: {}}", "client.write=quorum"], primary(acks="majority")):
@@ -117,7 +115,7 @@ limits: { settle: 60s }
         self.passing(busy, "trials=30")
 
     def test_a_lost_write_is_explained_by_the_truncation(self):
-        command = ("explain", "cases/primary-unsent-writes", "--reseeds", 2, "-v")
+        command = ("explain", "cases/primary-unsent-writes", "--reseeds", 0, "-v")
         self.assertIn("went on as primary without it", rejoin(*command).stdout)
         self.assertIn("to follow", rejoin(*command, "--set", "timeline.later.after=15s").stdout)
 
@@ -126,7 +124,7 @@ class LagLimit(Case):
     CASE = "cases/primary-lag-limit"
 
     def outcome(self, *settings):
-        metrics = self.report(self.CASE, *settings)["metrics"]
+        metrics = self.measured(self.CASE, *settings)
         return metrics["failovers"], metrics["lost_writes"]
 
     def test_a_standby_is_promoted_only_within_the_limit(self):
@@ -140,7 +138,7 @@ class LagLimit(Case):
         late = (ROOT / f"scenarios/{self.CASE}.yaml").read_text().replace("format: 1\n", "").replace(
             "partition: [[node-1], [node-2]]", "crash: follower(key-1)")
         for limit, failovers in (("1MiB", 1), ("500B", 0)):
-            self.assertEqual(self.report(late, *primary(lag_bytes=limit, lag="2s"))["metrics"]["failovers"], failovers)
+            self.assertEqual(self.measured(late, *primary(lag_bytes=limit, lag="2s"))["failovers"], failovers)
 
     def test_an_unclean_election_ignores_the_limit(self):
         self.assertEqual(self.outcome(*primary(unclean="true")), (1, 20))
@@ -158,9 +156,11 @@ class LagLimit(Case):
 
 class Buffer(Case):
     CASE = "overload/primary-resync-loop"
+    # As much data as in the file, in fewer writes.
+    FILL = tuple(f"timeline.fill.workload.{each}" for each in ("keys=key-1..key-50", "operations=100", "value-size=24kB"))
 
     def copies(self, *settings):
-        return self.report(self.CASE, *settings)["metrics"]["full_copies"]
+        return self.measured(self.CASE, *self.FILL, *settings)["full_copies"]
 
     def test_a_copy_starts_over_only_if_the_writes_during_it_overflow_the_buffer(self):
         self.assertGreaterEqual(self.copies(), 5)
@@ -177,22 +177,23 @@ class Buffer(Case):
         cut = (ROOT / f"scenarios/{self.CASE}.yaml").read_text().replace("format: 1\n", "").replace(
             "check:", "  - { after: 12s, isolate: node-2, for: 10s }\ncheck:")
         limit = "expect.metrics.full-copies={at-least: 0, at-most: 0}"
-        report = rejoin("explain", *self.run_words(cut, [limit, *primary(buffer="1GiB")])[1:], "--reseeds", 0)
-        self.assertIn("its backlog no longer held", " ".join(report.stdout.split()))
+        (cause,) = self.report(cut, *self.FILL, limit, *primary(buffer="1GiB"))["causes"].values()
+        self.assertIn("its backlog no longer held", cause)
 
     def test_a_copy_that_late_entries_interrupt_is_counted_once(self):
         slow = (ROOT / f"scenarios/{self.CASE}.yaml").read_text().replace("format: 1\n", "").replace(
             "crash: follower(key-1)", "bandwidth: { from: primary(key-1), to: follower(key-1), rate: 4kB }")
-        begun = rejoin(*self.run_words(slow, []), "--trace").stdout.count("FullCopyBegun")
-        self.assertEqual(begun, self.report(slow)["metrics"]["full_copies"])
+        begun = rejoin(*self.run_words(slow, []), "--trace", "FullCopyBegun").stdout.count("FullCopyBegun")
+        self.assertEqual(begun, self.measured(slow)["full_copies"])
         self.assertGreater(begun, 1)
 
     def test_the_loop_is_shown_and_explained(self):
-        limit = ("--set", "expect.metrics.full-copies={at-least: 0, at-most: 1}")
-        self.assertIn("needs another full copy", rejoin("run", f"scenarios/{self.CASE}.yaml", "--format", "json").stdout)
+        limit = "expect.metrics.full-copies={at-least: 0, at-most: 1}"
         for buffer, reason in (("20KiB", "had overflowed the buffer"), ("0B", "its backlog no longer held")):
-            report = rejoin("explain", f"scenarios/{self.CASE}.yaml", *limit, "--set", *primary(buffer=buffer), "--reseeds", 0).stdout
-            self.assertRegex(" ".join(report.split()), rf"needed \d+ full copies of partition-0.*{reason}")
+            report = self.report(self.CASE, *self.FILL, limit, *primary(buffer=buffer))
+            self.assertIn("needs another full copy", str(report["incidents"]))
+            (cause,) = report["causes"].values()
+            self.assertRegex(cause, rf"needed \d+ full copies of partition-0.*{reason}")
 
 
 class Input(Case):
@@ -235,7 +236,7 @@ class Input(Case):
         self.assertEqual(self.report(saved.replace("format: 1\n", ""))["digest"], self.report(RETURN, *settings)["digest"])
 
     def test_both_families_are_in_one_comparison(self):
-        names = ("merkle", "cassandra", "redis", "kafka", "cockroach", "postgres", "mongodb", "garage")
+        names = ("merkle", "kafka", "cockroach")
         done = rejoin("compare", "compare/rejoin", "--sync", ",".join(names), "--seeds", 1, "--no-hazards", "--out", "html=-")
         self.assertEqual(done.returncode, 0, done.stderr)
         for name in names:

@@ -103,7 +103,7 @@ timeline:
         self.assertIn("cannot compare with node-3", self.text(Sequences.MANUAL + steps))
 
     def test_a_step_that_waits_for_it_in_vain_says_why(self):
-        text = self.text(self.DRAIN, "timeline.gone={ when: { halted: node-2 }, wait: true }")
+        text = self.text(self.DRAIN, "timeline.gone={ when: { halted: node-2 }, wait: true }", "limits.step-timeout=30s")
         self.assertRegex(text, "^FAIL .* step gone never fired.* a move waits for node-5")
 
     def test_one_departure_does_not_stand_for_two(self):

@@ -91,7 +91,10 @@ class Groups(Case):
             self.passing(with_steps(f"after: 1s, {step}", "after: 5s, wait: true"), "cluster.nodes=4")
 
     def test_replicas_move_as_learners_and_leaders_hand_over(self):
-        metrics = self.passing(JOIN)["metrics"]
+        report = self.passing(JOIN)
+        # Old owners keep no data.
+        self.assertEqual(sum(node["keys"] for node in report["transitions"][-1]["nodes"].values()), 3 * 40)
+        metrics = report["metrics"]
         self.assertGreater(metrics["partitions_moved"], 6)
         self.assertEqual(metrics["failed_operations"] + metrics["abandoned_operations"], 0)
         trace = self.trace(JOIN)
@@ -99,10 +102,6 @@ class Groups(Case):
         self.assertIn("timeout_now: true", trace)
         self.assertIn("is_transfer: true", trace)
         self.assertIn("PartitionDropped", trace)
-
-    def test_old_owners_keep_no_data(self):
-        nodes = self.passing(JOIN)["transitions"][-1]["nodes"]
-        self.assertEqual(sum(node["keys"] for node in nodes.values()), 3 * 40)
 
     def test_a_replica_that_lags_beyond_the_log_gets_a_snapshot_in_chunks(self):
         scenario = with_steps("crash: node-3, for: 1s", "delete: { keys: key-1..key-9 }", "overwrite: { keys: key-10..key-40 }")

@@ -55,7 +55,8 @@ check: [no-under-replicated-partitions]
 
     def test_transfers_are_limited(self):
         for limit in (1, 5):
-            self.assertEqual(self.passing(JOIN, f"cluster.transfers={limit}")["metrics"]["transfers_max"], limit)
+            report = self.passing(JOIN, f"cluster.transfers={limit}", "timeline.work.workload.for=1s")
+            self.assertEqual(report["metrics"]["transfers_max"], limit)
 
     def test_a_new_leader_finishes_the_moves(self):
         crash = JOIN.replace("check:", "  - { label: crash, after: { pick: 0ms..1s }, crash: leader, for: 1s }\ncheck:")

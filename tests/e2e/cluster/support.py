@@ -49,6 +49,12 @@ class Case(unittest.TestCase):
         self.assertEqual(done.returncode, 0 if report["verdict"] == "pass" else 1)
         return report
 
+    def measured(self, scenario, *settings):
+        """The metrics of a run without its checks and expectations, whose failures would be explained by reruns."""
+        done = rejoin(*self.run_words(scenario, [*settings, "check=[]"]), "--no-expect", "--format", "json")
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        return json.loads(done.stdout)["metrics"]
+
     def passing(self, scenario, *settings):
         report = self.report(scenario, *settings)
         self.assertEqual(report["verdict"], "pass", (settings, report["runs"][0], report["unmet"]))

@@ -20,8 +20,13 @@ class Causes(Case):
             self.assertIn("Why: ", block)
 
     def test_each_search_names_its_violation(self):
-        files = [self.file(f"name: copy-{n}\nextends: builtin:seed/t0-t5.yaml\n") for n in range(5)]
-        text = said("fuzz", *files, "--no-expect", "--runs", 1, "--no-shrink", "--save-dir", files[0].parent / "found")
+        missed = """
+cluster: { partitions: 1 }
+timeline: [{ at: 1s, crash: node-3 }, write: a, restart: node-3, { after: 1s, read: { key: a, via: node-3, direct: true } }]
+check: [no-stale-read]
+"""
+        files = [self.file(f"name: copy-{n}{missed}") for n in range(5)]
+        text = said("fuzz", *files, "--runs", 1, "--no-shrink", "--save-dir", files[0].parent / "found")
         self.assertEqual(text.count("returned NOT FOUND"), 5, text)
 
     def test_every_missed_expectation_is_listed(self):

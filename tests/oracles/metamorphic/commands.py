@@ -23,11 +23,12 @@ class Commands(Case):
     def test_check_finds_in_the_exported_history_what_the_run_found(self):
         verdicts = set()
         file = self.file(POWER_LOSS + "check: [linearizable]")
+        histories = {kind: file.with_name(f"history.{kind}") for kind in ("edn-all", "jsonl")}
+        outputs = [word for kind, path in histories.items() for word in ("--out", f"{kind}={path}")]
         for preset in PRESETS:
-            for kind in "edn-all", "jsonl":
-                history = file.with_name(f"history.{kind}")
-                run = rejoin("run", file, "--sync", preset, "--format", "json", "--out", f"{kind}={history}")
-                found = {each["invariant"] for each in json.loads(run.stdout)["violations"]}
+            run = rejoin("run", file, "--sync", preset, "--format", "json", *outputs)
+            found = {each["invariant"] for each in json.loads(run.stdout)["violations"]}
+            for kind, history in histories.items():
                 checked = rejoin("check", history, "--check", "linearizable")
                 self.assertEqual(checked.returncode, int("linearizable" in found), (preset, kind, checked))
                 verdicts.add(checked.returncode)
