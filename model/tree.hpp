@@ -228,7 +228,7 @@ class Tree : public Links {
  protected:
   static const Key& key_of(const Item& item) {
     if constexpr (kIsSet) {
-      return item;
+      return item;  // NOLINT(bugprone-return-const-ref-from-parameter): no item is a temporary
     } else {
       return item.first;
     }
