@@ -8,7 +8,7 @@ rejoin_test("e2e/cli: help, lists, hints and flags serve a new user at 80 column
 rejoin_test("oracles/requests: a sample of searches reports every absent fault" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 37)
 rejoin_test("oracles/requests: a larger sample reports them, and agrees with single runs" TIER extended
-  TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 7)
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin} --every 14)
 rejoin_test("oracles/requests: searches report every absent fault, and agree with single runs" TIER nightly
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/requests/run.py ${rejoin})
 rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default TARGETS rejoin
@@ -21,8 +21,10 @@ rejoin_test("oracles/procedures: corrected reports keep their exact counts" TIER
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/saved.py ${rejoin} corrected_reports)
 rejoin_test("oracles/procedures: timelines that corrected the oracle keep their exact counts" TIER default
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/saved.py ${rejoin} corrected_oracle)
-rejoin_test("oracles/procedures: reports on thousands of timelines agree with it" TIER nightly
-  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 101..6000)
+rejoin_test("oracles/procedures: reports on hundreds of timelines agree with it" TIER nightly
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..400)
+rejoin_test("oracles/procedures: reports on thousands of timelines agree with it" TIER campaign
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 401..6000)
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default
   TARGETS rejoin rejoin_test_released PACKAGES git
   COMMAND env REJOIN_TEST_RELEASED=$<TARGET_FILE:rejoin_test_released>
@@ -39,8 +41,6 @@ foreach(subject whole_cost calculated)
 endforeach()
 rejoin_test("e2e/compare: artefacts" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/artefacts.py ${rejoin} Cases)
-rejoin_test("e2e/compare: artefacts of generated questions" TIER nightly TARGETS rejoin
-  COMMAND python3 -B ${here}/e2e/compare/artefacts.py ${rejoin} Generated)
 foreach(subject recommendations service equal_tests incidents candidates measured phases caveats)
   rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
@@ -49,10 +49,15 @@ rejoin_test("e2e/compare: reasons" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/reasons.py ${rejoin} Cases)
 rejoin_test("e2e/compare: reruns confirm the reasons of generated questions" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/reasons.py ${rejoin} Many)
-rejoin_test("e2e/compare: scaled runs estimate the full size" TIER nightly TARGETS rejoin
-  COMMAND python3 -B ${here}/e2e/compare/scaling.py ${rejoin})
-rejoin_test("e2e/compare: generated questions" TIER nightly TARGETS rejoin
-  COMMAND python3 -B ${here}/e2e/compare/generated.py ${rejoin})
+# The nightly tier runs the first question of each long list, and the campaign runs all.
+function(sampled_test claim script)
+  set(command python3 -B ${here}/e2e/compare/${script} ${rejoin} ${ARGN})
+  rejoin_test("e2e/compare: ${claim}, a sample" TIER nightly TARGETS rejoin COMMAND env REJOIN_SAMPLE=1 ${command})
+  rejoin_test("e2e/compare: ${claim}" TIER campaign TARGETS rejoin COMMAND ${command})
+endfunction()
+sampled_test("artefacts of generated questions" artefacts.py Generated)
+sampled_test("scaled runs estimate the full size" scaling.py)
+sampled_test("generated questions" generated.py)
 rejoin_test("e2e/cli: every example of --help works" TIER nightly TARGETS rejoin rejoin-hunt
   STEPS playground compose COMMAND python3 -B ${here}/e2e/cli/help_examples.py ${rejoin})
 rejoin_test("e2e/strategies: sync handlers in Python" TIER extended TARGETS rejoin

@@ -4,7 +4,7 @@ import copy
 import json
 import unittest
 
-from questions import answer, medians, question
+from questions import answer, medians, question, sample
 from recommendations import Comparison, ranks, rejoin
 
 DAILY = ("outage_day_bytes", "total_day_bytes")
@@ -36,8 +36,8 @@ def qualified(document):
 
 class Generated(unittest.TestCase):
     def test_a_looser_requirement_never_disqualifies(self):
-        gains = 0
-        for number in range(10):
+        numbers, gains = sample(range(10)), 0
+        for number in numbers:
             scenario = small(number)
             scenario["candidates"]["late"] = {"sync": "anti-entropy", "sync.merkle.period": "5m"}
             metric = ("converged-after", "redundant-after")[number % 2]
@@ -46,10 +46,10 @@ class Generated(unittest.TestCase):
             for strict, loose in zip(found, found[1:], strict=False):
                 self.assertLessEqual(strict, loose, number)
             gains += "late" in found[-1] - found[0]
-        self.assertGreater(gains, 5)
+        self.assertGreater(gains, len(numbers) / 2)
 
     def test_daily_costs_do_not_depend_on_idle_time_or_order(self):
-        for number in range(15):
+        for number in sample(range(15)):
             scenario = small(number)
             later, longer, reordered = (copy.deepcopy(scenario) for _ in range(3))
             # Whole periods, so that the passes meet the outage in the same way.
@@ -94,11 +94,11 @@ class Cases(Comparison):
         self.assertRegex(self.candidates(text)["a"]["why"], r"failed operations \(up to 1[0-3]\d\)")
 
     def test_an_expected_violation_disqualifies_nobody(self):
-        self.assertIn("Best: merkle", rejoin("compare", "compare/rejoin", "--sync", "none,merkle", "--seeds", 1).stdout)
+        self.assertIn("Best: merkle", rejoin("compare", "compare/rejoin", "--sync", "none,merkle", "--seeds", 1, *self.flags).stdout)
 
     def test_counts_come_from_the_same_seeds_and_a_cost_is_the_same_everywhere(self):
         path = self.file(OUTAGE + "candidates: { a: none, b: hinted-handoff }\ngoal: { minimize: total-day-bytes }")
-        page = rejoin("compare", path, "--out", "html=-").stdout
+        page = rejoin("compare", path, *self.flags, "--out", "html=-").stdout
         shown = json.loads(page.split('id="rejoin-data">')[1].split("</script>")[0])["question"]
         self.assertIn("first seed, which all candidates ran", shown["candidates"]["caption"])
         self.assertEqual([(each["total"], each["disqualified"]) for each in shown["traffic"][0]["bars"]],

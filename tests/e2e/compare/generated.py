@@ -7,7 +7,7 @@ import re
 import unittest
 from decimal import Decimal
 
-from questions import answer, medians, output, question
+from questions import answer, medians, output, question, sample
 
 Operation = collections.namedtuple("Operation", "id kind key began ended result observed")
 ENDED = re.compile(r'([\d.]+)s .*= Operation(?:Returned|Abandoned)\{operation: \{id: (\S+), kind: (\w+), key: "(.*?)"'
@@ -118,11 +118,11 @@ class Generated(unittest.TestCase):
             self.assertLessEqual(low[name], value * 1.02 + noise, (number, name))
 
     def test_more_bandwidth_never_lengthens_a_repair(self):
-        for number in 0, 1, 2, 3, 5, 6:
+        for number in sample([0, 1, 2, 3, 5, 6]):
             self.assert_no_worse(number, "redundant_after_ns", "network.bandwidth=100MB", "network.bandwidth=5MB", SECOND / 10)
 
     def test_a_shorter_outage_never_costs_more(self):
-        for number in 0, 2, 5, 7, 10, 15:
+        for number in sample([0, 2, 5, 7, 10, 15]):
             self.assert_no_worse(number, "outage_bytes", "timeline.fault.for=20s", "timeline.fault.for=80s", 0)
 
 

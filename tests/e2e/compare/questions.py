@@ -1,6 +1,7 @@
 """Random small questions for `rejoin compare`. A number always gives the same one."""
 
 import json
+import os
 import random
 import subprocess
 import sys
@@ -12,6 +13,11 @@ from support import REJOIN
 
 KINDS = ("outage", "replacement", "regions", "rolling restart", "growth")
 COMPARING = ("merkle", "digest-list", "range", "rateless-iblt", "delta-log")
+
+
+def sample(numbers):
+    """REJOIN_SAMPLE=N limits a test to its first N questions."""
+    return numbers[:int(os.environ.get("REJOIN_SAMPLE", len(numbers)))]
 
 
 def faults(kind, nodes, seconds, draw):
@@ -87,7 +93,7 @@ def output(command, scenario, *words):
 def answer(scenario, *settings, seeds=6):
     words = [word for setting in settings for word in ("--set", setting)]
     return json.loads(output("compare", scenario, *words, "--seeds", str(seeds), "--no-confirm", "--no-reruns",
-                             "--out", "json=-"))
+                             "--no-hazards", "--out", "json=-"))
 
 
 def medians(document, metric):

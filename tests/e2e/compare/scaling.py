@@ -3,6 +3,7 @@
 import statistics
 import unittest
 
+from questions import sample
 from recommendations import Case
 from scaling_errors import measure
 
@@ -61,7 +62,7 @@ TOLERANCES = {"repair_bytes": 0.1, "outage_day_bytes": 0.1, "foreground_bytes": 
 
 class Scaling(Case):
     def test_estimates_are_close(self):
-        for name, shape in SHAPES.items():
+        for name, shape in sample(list(SHAPES.items())):
             full = self.passing(shape + OUTAGE)["metrics"]
             scaled = [self.passing(shape + OUTAGE, "preload.scale=8", f"seed={seed}")["metrics"] for seed in range(1, 7)]
             for metric, tolerance in TOLERANCES.items():
@@ -73,7 +74,7 @@ class Scaling(Case):
                     self.assertLessEqual(abs(error), tolerance)
 
     def test_generated_questions_keep_their_winner(self):
-        for number in 1, 3, 4, 5, 17:  # one of each kind
+        for number in sample([1, 3, 4, 5, 17]):  # one of each kind
             best, winners, pairs = measure(number)
             self.assertIn(best, winners, number)
             for (name, metric), (estimate, truth) in pairs.items():

@@ -36,8 +36,9 @@ class WholeCost(Comparison):
                 self.assertAlmostEqual(short[f"{daily}_day_bytes"] / whole[counted], 1, delta=0.1, msg=daily)
 
     def test_the_total_decides_if_candidates_replicate_differently(self):
-        self.assertIn("minimize total traffic per day", self.text(DAY, "--seeds", 1))
-        self.assertEqual(self.only(DAY, "--seeds", 1)["best"], "kafka")
+        text = self.text(DAY, "--seeds", 1)
+        self.assertIn("minimize total traffic per day", text)
+        self.assertIn("Best: kafka, ", text)
         self.assertIn("minimize repair bytes", self.text(DAY, "--seeds", 1, "--sync", "merkle,hinted-handoff"))
 
     def test_a_goal_that_reverses_the_ranking_gets_a_warning(self):
@@ -50,8 +51,9 @@ class WholeCost(Comparison):
             (metrics,) = self.metrics("--sync", "digest-list", "--set", f"sync.digest-list.period={minutes}m")
             return metrics["steady_day_bytes"] * minutes
 
+        frequent = upkeep(21)
         for minutes in 110, 7 * 24 * 60:
-            self.assertAlmostEqual(upkeep(minutes) / upkeep(21), 1, delta=0.05)
+            self.assertAlmostEqual(upkeep(minutes) / frequent, 1, delta=0.05)
 
 
 if __name__ == "__main__":
