@@ -28,8 +28,10 @@ timeline:
   - { label: wipe, at: 8s, restart: { target: node-1, wipe: true } }
 )";
 
-// Settings that others depend on.
+// Settings that others depend on. The first two only save time: most settings show early in a run.
 const std::vector<std::vector<Override>> kContexts = {
+    {{"limits.events", "300"}},
+    {{"limits.events", "2000"}},
     {},
     {{"sync", "rejoin-sync"}, {"fetch.timeout", "20ms"}, {"client.write", "all"}},
     {{"cluster.nodes", "3"}},

@@ -184,7 +184,7 @@ struct Victim {
 
 }  // namespace
 
-TEST_CASE("every kind of message is seen on the wire, so that none escapes the flips") {
+TEST_CASE("any kind of message with one bit flipped is rejected and counted, and changes nothing") {
   const auto frames = one_of_each_kind();
   std::string missing;
   for (const MessageSpec& spec : message_specs()) {
@@ -193,11 +193,9 @@ TEST_CASE("every kind of message is seen on the wire, so that none escapes the f
     if (!frames.contains(spec.kind)) missing += std::string(spec.name) + " ";
   }
   CHECK(missing == "");
-}
 
-TEST_CASE("a message with any one bit flipped is rejected and counted, and changes nothing") {
   std::size_t flips = 0;
-  for (const auto& [kind, sent] : one_of_each_kind()) {
+  for (const auto& [kind, sent] : frames) {
     INFO(describe_frame(sent.frame));
     REQUIRE(decode_frame(sent.frame).has_value());
     Victim victim;

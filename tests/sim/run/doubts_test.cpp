@@ -130,7 +130,7 @@ TEST_CASE("every command that runs or validates a scenario shows the placement w
       {"run", file},
       {"validate", file},
       {"fuzz", file, "--runs=1", "-j1", "--no-shrink", "--save-dir", scratch.path("found")},
-      {"compare", file, "--sync=none,merkle", "--seeds=1", "-j1"}};
+      {"compare", file, "--sync=none,merkle", "--seeds=1", "-j1", "--no-hazards"}};
   for (const auto& words : commands) {
     const test::Finished done = test::rejoin(words);
     const std::string said = done.out + done.err;

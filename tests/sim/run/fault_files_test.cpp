@@ -67,14 +67,17 @@ action::Inject nothing(std::optional<Duration> lasts) {
 }
 
 // Whether a process dies is up to the fault: without it these steps would never fire, and that
-// alone would be red.
-void do_not_wait_for_deaths(Schedule& schedule) {
+// alone would be red. Returns whether there was such a step.
+bool stop_waiting_for_deaths(Schedule& schedule) {
+  bool has_waited = false;
   for (Step& step : schedule.timeline) {
     const auto* const when = std::get_if<trigger::When>(&step.trigger);
     if (when != nullptr && when->what == trigger::When::What::crashed) {
       step.trigger = trigger::After{5s};
+      has_waited = true;
     }
   }
+  return has_waited;
 }
 
 void check_red(Schedule schedule, std::string_view how, std::size_t step) {
@@ -127,8 +130,8 @@ TEST_CASE("a fault's file passes, and goes red when any of its faults is not inj
       without.timeline[s].action =
           nothing(std::get<action::Inject>(schedule.timeline[s].action).lasts);
       check_red(without, "doing nothing", s);
-      do_not_wait_for_deaths(without);
-      check_red(without, "doing nothing, and no death waited for", s);
+      if (stop_waiting_for_deaths(without))
+        check_red(without, "doing nothing, and no death waited for", s);
       ++deleted;
     }
   }

@@ -88,11 +88,11 @@ std::vector<Subject> subjects() {
   return out;
 }
 
-// The victim is running, down, or has never run.
+// The victim is running, down, or has never run. Some steps wait in vain, until `step-timeout`.
 std::vector<Schedule> clusters() {
   const std::string common =
       "membership: { remove-after: never }\n"
-      "limits: { settle-quiet: 1s, settle: 3s }\n"
+      "limits: { settle-quiet: 1s, settle: 3s, step-timeout: 12s }\n"
       "timeline:\n"
       "  - { at: 400ms, write: { keys: key-1, via: node-1 } }\n"
       "  - { label: nightly, after: 20ms, backup: node-3 }\n";

@@ -24,10 +24,14 @@ struct Variant {
   Schedule schedule;
 };
 
+// With the file's timers, most events of a run would be heartbeats of the cluster's own Raft group.
 Schedule under(const std::string& sync) {
   const auto scenario =
       load_scenario(REJOIN_SOURCE_DIR "/scenarios/seed/mixed-rejoin-sync.yaml", linked_vocabulary(),
-                    {{"sync", sync}, {"versions", "timestamp"}});
+                    {{"sync", sync},
+                     {"versions", "timestamp"},
+                     {"raft.heartbeat", "500ms"},
+                     {"raft.election", "1s..2s"}});
   REQUIRE_MESSAGE(scenario.has_value(), sync);
   auto schedule = scenario->materialise(scenario->seed());
   REQUIRE(schedule.has_value());
