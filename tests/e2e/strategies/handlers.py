@@ -63,20 +63,21 @@ class Strategies(Case):
         self.assertEqual(done.returncode, 0, done.stderr)
         return {each["name"]: each["runs"][0] for each in json.loads(done.stdout)["strategies"]}
 
-    def starter(self, language, file, bug, fix, build=("true",)):
+    def starter(self, language, file, bug, fix, build=("true",), runs_after_fix=20):
         self.status(0, "init", "--strategy", "--lang", language, self.folder)
         subprocess.run(build, cwd=self.folder, check=True, env=os.environ | {"GOFLAGS": "-buildvcs=false"})
         self.assertIn("without bringing the delete", self.search(1, self.folder / "scenario.yaml"))
         self.status(1, "run", next(self.folder.glob("found/*/schedule.yaml")))
         (self.folder / file).write_text((self.folder / file).read_text().replace(bug, fix))
         subprocess.run(build, cwd=self.folder, check=True, env=os.environ | {"GOFLAGS": "-buildvcs=false"})
-        self.search(0, self.folder / "scenario.yaml")
+        self.search(0, self.folder / "scenario.yaml", runs=runs_after_fix)
         self.assertGreater(self.compared(self.folder / "compare.yaml")["mine"]["metrics"]["repair_bytes"], 5000 * 200)
 
 
 class Go(Strategies):
     def test_a_search_finds_the_bug_of_the_starter(self):
-        self.starter("go", "main.go", "!r.Deleted", "true", ("go", "build"))
+        # The saved failure runs again too. The same design in Python gets more seeds.
+        self.starter("go", "main.go", "!r.Deleted", "true", ("go", "build"), runs_after_fix=2)
 
 
 class Python(Strategies):
