@@ -27,7 +27,7 @@ STEERED = f"""{PLAIN}features:
 """
 
 
-class Everything(Case):
+class Search(Case):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
@@ -36,7 +36,15 @@ class Everything(Case):
         self.assertIn(done.returncode, (0, 1), done.stderr)
         return json.loads(done.stdout)
 
-    def test_a_short_search_passes_and_draws_every_plugin(self):
+
+class Sample(Search):
+    def test_a_short_search_passes(self):
+        report = self.search("everything", "--seeds", "1001..1160")
+        self.assertEqual((report["verdict"], report["ran"]), ("pass", 160), report["failures"])
+
+
+class Plugins(Search):
+    def test_a_longer_search_passes_and_draws_every_plugin(self):
         report = self.search("everything", "--runs", 200)
         self.assertEqual(report["verdict"], "pass", report["failures"])
         # The other aims and the limits on waste rule out most presets.
@@ -50,6 +58,8 @@ class Everything(Case):
             self.assertLessEqual(names - {"handler"}, drawn)  # which needs a program
         self.assertLess(report["features"]["aim=anything"], 50)
 
+
+class Features(Search):
     def test_an_alternative_has_a_weight_and_steers_other_draws(self):
         report = self.search(self.file(STEERED), "--runs", 32)
         never = {pair for pair, seeds in report["feature_pairs"].items() if not seeds}

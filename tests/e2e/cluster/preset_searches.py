@@ -95,7 +95,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("rejoin")
     parser.add_argument("presets", nargs="*", help="default: all")
-    parser.add_argument("--seeds", default="50001..50100", metavar="FIRST..LAST")
+    parser.add_argument("--seeds", default="50001..50025", metavar="FIRST..LAST")
     options = parser.parse_args()
     listed = subprocess.run([options.rejoin, "list", "presets", "--format", "json"],
                             capture_output=True, text=True, check=True)

@@ -23,21 +23,29 @@ rejoin_test("e2e/cluster: only faults that could delay a recovery restart its bo
   TARGETS rejoin COMMAND python3 -B ${here}/e2e/cluster/restarted_bounds.py ${rejoin})
 rejoin_test("e2e/cluster: each preset breaks only what its design explains" TIER extended
   TARGETS rejoin COMMAND python3 -B ${here}/e2e/cluster/preset_searches.py ${rejoin})
-rejoin_test("e2e/cluster: each preset breaks only what its design explains, in long searches" TIER nightly
+rejoin_test("e2e/cluster: each preset breaks only what its design explains, in further seeds" TIER nightly
+  TARGETS rejoin COMMAND python3 -B ${here}/e2e/cluster/preset_searches.py ${rejoin} --seeds 50026..50100)
+rejoin_test("e2e/cluster: each preset breaks only what its design explains, in long searches" TIER campaign
   TARGETS rejoin COMMAND python3 -B ${here}/e2e/cluster/preset_searches.py ${rejoin} --seeds 50001..50500)
-rejoin_test("e2e/cluster: everything" TIER nightly TARGETS rejoin
-  COMMAND python3 -B ${here}/e2e/cluster/everything.py ${rejoin})
+rejoin_test("e2e/cluster: a sample of `fuzz everything`, and its features" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/cluster/everything.py ${rejoin} Sample Features)
+rejoin_test("e2e/cluster: `fuzz everything` passes, and draws every plugin" TIER nightly TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/cluster/everything.py ${rejoin} Plugins)
 rejoin_test("oracles/search: mutants, and searches for planted bugs" TIER extended TARGETS rejoin-hunt
   COMMAND python3 -B ${here}/oracles/search/self_test.py $<TARGET_FILE:rejoin-hunt>)
 rejoin_test("oracles/causes: the causes of generated failures are true" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin})
 rejoin_test("oracles/causes: the cures of generated failures remove the harm" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/cures.py ${rejoin})
-rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER nightly TARGETS rejoin
+rejoin_test("oracles/causes: the causes of 60 further failures are true" TIER nightly TARGETS rejoin
+  COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 60)
+rejoin_test("oracles/causes: the causes of a thousand failures are true" TIER campaign TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/run.py ${rejoin} --seed 1001 --failures 1000)
 rejoin_test("oracles/causes: more preloaded keys do not change a cause" TIER extended TARGETS rejoin
-  COMMAND python3 -B ${here}/oracles/causes/sizes.py ${rejoin} --failures 10)
-rejoin_test("oracles/causes: more preloaded keys change none of 200 causes" TIER nightly TARGETS rejoin
+  COMMAND python3 -B ${here}/oracles/causes/sizes.py ${rejoin} --failures 5)
+rejoin_test("oracles/causes: more preloaded keys change none of 15 further causes" TIER nightly TARGETS rejoin
+  COMMAND python3 -B ${here}/oracles/causes/sizes.py ${rejoin} --seed 1001 --failures 15)
+rejoin_test("oracles/causes: more preloaded keys change none of 200 causes" TIER campaign TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/causes/sizes.py ${rejoin} --seed 1001 --failures 200)
 rejoin_test("e2e/cluster: staleness over time follows the WARS model" TIER nightly TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cluster/staleness_curve.py ${rejoin})

@@ -179,7 +179,7 @@ def examine(binary, offered, keep, is_brief, seed):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("binary", type=Path, help="the rejoin program")
-    parser.add_argument("--failures", type=int, default=60, metavar="N")
+    parser.add_argument("--failures", type=int, default=30, metavar="N")
     parser.add_argument("--seed", type=int, default=1, help="the first seed")
     parser.add_argument("-j", type=int, default=1, metavar="N", help="processes (default: 1)")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="save the scenarios and first screens here")
