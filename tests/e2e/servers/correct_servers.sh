@@ -1,26 +1,27 @@
 #!/usr/bin/env bash
-# correct_servers.sh REJOIN: servers without a known bug pass the checkup and the seeds after it. These
-# are the three example stores with the tests that `init` writes, etcd and Redis.
+# correct_servers.sh REJOIN SEEDS etcd|redis...: servers without a known bug pass the checkup, and so
+# many seeds after it. checkup.py has the example stores.
 set -uo pipefail
 rejoin=$(realpath "$1")
+runs=$2
+shift 2
 root=$(realpath "$(dirname "$0")/../../..")
 . "$(dirname "$0")/rig.sh"
 work=$(mktemp -d) || exit 1
 trap 'rm -rf "$work"' EXIT
 need_tracing
 
-search() { # SYSTEM PROGRAM PACKAGE
-  local environment=()
-  if ! PATH=$PATH:/usr/sbin command -v "$2" > /dev/null; then
-    bring "$3" || { echo "skipped: $unavailable"; return; }
+failed=0 tested=0
+for system in "$@"; do
+  program=$system environment=()
+  [ "$system" != redis ] || program=redis-server
+  if ! PATH=$PATH:/usr/sbin command -v "$program" > /dev/null; then
+    bring "$system-server" || { echo "skipped: $unavailable" && continue; }
     environment=(--set "cluster.system.environment=$(guests_find)")
   fi
-  "$rejoin" fuzz "$root/scenarios/real/$1/general.yaml" --set incidents=standard "${environment[@]}" \
-    --runs 20 -j 1 --no-shrink --save-dir "$work/$1"
-}
-
-failed=0
-python3 -B "$root/bench/services.py" "$rejoin" '\.none$' || failed=1
-search etcd etcd etcd-server || failed=1
-search redis redis-server redis-server || failed=1
+  tested=1
+  "$rejoin" fuzz "$root/scenarios/real/$system/general.yaml" --set incidents=standard "${environment[@]}" \
+    --runs "$runs" -j 1 --no-shrink --save-dir "$work/$system" || failed=1
+done
+[ $tested -eq 1 ] || exit 77
 exit $failed

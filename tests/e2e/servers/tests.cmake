@@ -80,10 +80,18 @@ rejoin_test("e2e/servers: outages of external systems" TIER extended TARGETS rej
   COMMAND python3 -B ${here}/e2e/servers/outages.py ${rejoin})
 rejoin_test("e2e/servers: failures that need a weaker file system than ext4" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cluster/checkup_reports.py ${rejoin} Filesystems)
-rejoin_test("e2e/servers: the checkup passes logkv, and finds two of its bugs" TIER nightly
-  TARGETS rejoin PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/checkup.py ${rejoin})
-rejoin_test("e2e/servers: correct servers pass the checkup and the seeds after it" TIER nightly
-  TARGETS rejoin PACKAGES ${go} nodejs@node COMMAND ${here}/e2e/servers/correct_servers.sh ${rejoin})
+rejoin_test("e2e/servers: the checkup passes logkv, and finds two of its bugs" TIER extended
+  TARGETS rejoin PACKAGES ${go} COMMAND python3 -B ${here}/e2e/servers/checkup.py ${rejoin} Logkv)
+rejoin_test("e2e/servers: the checkup passes Redis" TIER extended
+  TARGETS rejoin COMMAND ${here}/e2e/servers/correct_servers.sh ${rejoin} 0 redis)
+rejoin_test("e2e/servers: shardkv and slotdb pass the checkup and 4 seeds after it" TIER nightly
+  TARGETS rejoin PACKAGES ${go} nodejs@node COMMAND python3 -B ${here}/e2e/servers/checkup.py ${rejoin} Sharded)
+rejoin_test("e2e/servers: etcd and Redis pass the checkup and 4 seeds after it" TIER nightly
+  TARGETS rejoin COMMAND ${here}/e2e/servers/correct_servers.sh ${rejoin} 4 etcd redis)
+rejoin_test("e2e/servers: etcd and Redis pass the checkup and 20 seeds after it" TIER campaign
+  TARGETS rejoin COMMAND ${here}/e2e/servers/correct_servers.sh ${rejoin} 20 etcd redis)
+rejoin_test("e2e/servers: the example stores pass the checkup and five minutes of seeds" TIER campaign
+  TARGETS rejoin PACKAGES ${go} nodejs@node COMMAND python3 -B ${here}/../bench/services.py ${rejoin} "[.]none$")
 rejoin_test("e2e/servers: lasting harm to external systems" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/servers/lasting_harm.py ${rejoin})
 rejoin_test("e2e/servers: leaks and needless traffic" TIER extended TARGETS rejoin
@@ -114,10 +122,15 @@ rejoin_test("e2e/servers: own copies, behind forwarded reads and refusals" TIER 
   COMMAND python3 -B ${here}/e2e/servers/own_copies.py ${rejoin})
 rejoin_test("oracles/defects: no defect passes a sample of the files that describe a store" TIER extended
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --only ^check_file)
-rejoin_test("oracles/defects: no defect passes a sample of the files that init writes" TIER nightly
+rejoin_test("oracles/defects: no defect passes a sample of the files that init writes" TIER extended
   TARGETS rejoin COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --only ^check_init)
+# These strides reach every design, every defect and every description.
+rejoin_test("oracles/defects: no defect passes every 23rd file that describes a store" TIER nightly
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --all --only ^check_file --every 23)
+rejoin_test("oracles/defects: no defect passes every 8th file that init writes" TIER nightly
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --all --only ^check_init --every 8)
 foreach(reads local forward on-miss quorum)
-  rejoin_test("oracles/defects: no defect passes any file, with reads=${reads}" TIER nightly TARGETS rejoin
+  rejoin_test("oracles/defects: no defect passes any file, with reads=${reads}" TIER campaign TARGETS rejoin
     COMMAND python3 -B ${here}/oracles/defects/run.py ${rejoin} --all --only reads=${reads})
 endforeach()
 foreach(subject rounds init)

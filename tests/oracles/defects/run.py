@@ -57,7 +57,7 @@ def check_init(rejoin, folder, design, defect, extent=SEARCH_FOR_A_DEFECT):
         return f"`check` is wrong\n{active}"
     if defect and DEFECTS[defect] not in active:
         return None if DEFECTS[defect] in done.stdout else f"init does not mention the gap\n{done.stdout}"
-    search = call(rejoin, folder, "fuzz", file.name, extent, "-x", "-j", 1, "--no-shrink")
+    search = call(rejoin, folder, "fuzz", file.name, extent, "-x", "-j", 1, "--no-shrink", "--reseeds=0")
     return None if search.returncode == int(bool(defect)) else f"the search gave\n{search.stdout}"
 
 
@@ -84,8 +84,10 @@ def sample():
     for design in DESIGNS:
         yield check_file, design, "no-repair-but-by-reads", ("owners", "replication")
     yield check_file, Design(True, "forward"), "no-repair-but-by-reads", ("replication",)
-    for defect in "no-repair", "refuses-overwrites", "no-cluster":
-        yield check_init, Design(False, "forward"), defect
+    # e2e/servers/own_copies.py has the defects for which `init` rejects a store.
+    yield check_init, Design(False, "forward"), "no-repair"
+    yield check_init, Design(False, "local"), "repair-skips-deletes"
+    yield check_init, Design(True, "quorum"), "forgets"
 
 
 def main():
@@ -93,6 +95,7 @@ def main():
     parser.add_argument("rejoin", type=lambda path: Path(path).resolve())
     parser.add_argument("--all", action="store_true", help="run the whole cross instead of a sample")
     parser.add_argument("--only", default="", help="run the cases whose names match this regular expression")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="run only every Nth of those cases")
     parser.add_argument("-j", type=int, default=1, help="the number of cases to run at once")
     options = parser.parse_args()
 
@@ -109,6 +112,7 @@ def main():
         return problem
 
     cases = [each for each in (whole_cross() if options.all else sample()) if re.search(options.only, name_of(each))]
+    cases = cases[::options.every]
     with ThreadPoolExecutor(options.j) as pool:
         failures = sum(problem is not None for problem in pool.map(problem_of, cases))
     print(f"{failures} of {len(cases)} cases have a wrong result")
