@@ -73,7 +73,7 @@ class Commands(InFolder):
                                       "after: 1s, read: { key: key-2, via: node-3 }"), ["value", "not-found"])
 
     def test_localhost_is_shared_only_where_that_is_needed(self):
-        self.rejoin(0, "init", "--program", KV + " 0.0.0.0:8080 {others|{node}:8080| }",
+        self.rejoin(0, "init", "--program", KV + " 0.0.0.0:8080 {others|{node}:8080| }", "--set", "cluster.nodes=2",
                     "--set", f"cluster.system.processes.sidecar={KV} 127.0.0.1:9100")
         self.assertNotIn("localhost", self.scenario())
 
@@ -110,7 +110,7 @@ class Trouble(InFolder):
                       "output: waiting", self.rejoin(2, "init", "--procfile", "Procfile"))
 
     def test_nodes_that_listen_but_miss_each_other_get_the_reason(self):
-        output = self.rejoin(1, "init", "--program", KV + " 127.0.0.1:8080 {others|{node}:8080| }")
+        output = self.rejoin(1, "init", "--program", KV + " 127.0.0.1:8080 {others|{node}:8080| }", "--set", "cluster.nodes=2")
         self.assertIn("The nodes are not a cluster", output)
         self.assertIn("node-2:8080 (it listens only on 127.0.0.1)", output)
 

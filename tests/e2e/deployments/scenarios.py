@@ -289,7 +289,7 @@ echo "$1" "$TOKEN" $(cat /run/secrets/key); sleep 2; exit 1"""}
           environment: MODE=own, files: { /etc/conf: { text: "{env:PASSWORD}" } }, mounts: { /run/secrets/key: secret }""") +
                          steps("after: 3s, wait: true"))
         out = path.parent / "out"
-        done = rejoin("fuzz", path, "--runs", "1", "--save-dir", out)
+        done = rejoin("fuzz", path, "--runs", "1", "--reseeds", "1", "--save-dir", out)
         ran = rejoin("run", path, "-v", *(f"--out={kind}={out}/run.{kind}" for kind in ("html", "json", "sarif")))
         self.assertEqual((done.returncode, ran.returncode), (1, 1), done.stderr + ran.stderr)
         everything = done.stdout + ran.stdout + "".join(each.read_text("latin-1") for each in out.rglob("*") if each.is_file())

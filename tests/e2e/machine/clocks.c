@@ -8,7 +8,6 @@
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
-#include <x86intrin.h>
 
 // Each returns nanoseconds.
 static long from_clock(clockid_t clock) {
@@ -33,11 +32,11 @@ static long time_of_day(void) {
   return time.tv_sec * 1000000000L + time.tv_usec * 1000;
 }
 static long counter(void) {
-  return (long)(__rdtsc() / 2);
+  return (long)(__builtin_ia32_rdtsc() / 2);
 }
 static long ordered_counter(void) {
   unsigned processor;
-  return (long)(__rdtscp(&processor) / 2);
+  return (long)(__builtin_ia32_rdtscp(&processor) / 2);
 }
 
 typedef long (*Clock)(void);

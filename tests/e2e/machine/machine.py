@@ -103,7 +103,7 @@ class Clocks(Rig):
             found = {"signature": "programs-behave", "broke": "programs-behave", "simulation-version": 19}
             self.write("old.yaml", json.dumps({"format": 1, "cluster": cluster, "timeline": wait, "found": found}))
             self.says(self.rejoin("run", "old.yaml", status=1), "exit status 3")
-            self.rejoin("shrink", "old.yaml", "--save", "new.yaml")
+            self.rejoin("shrink", "old.yaml", "--save", "new.yaml", "--reseeds", "0")
             self.says((self.folder / "new.yaml").read_text(), "clock-noise: false")
             self.says(self.rejoin("run", "new.yaml", status=1), "exit status 3")
 

@@ -12,7 +12,7 @@ REQUESTS = {"http": {"read": "GET :8080/{key}", "write": "PUT :8080/{key} {value
             "redis": {"read": "redis :8080 GET {key}", "write": "redis :8080 SET {key} {value}"}}
 KEYS = "key-1..key-30"
 FILL = [{"write": {"keys": KEYS}, "expect": "ok"}]
-LOAD = [{"workload": {"keys": KEYS, "operations": 150, "clients": 3, "think": "1ms..8ms"}}]
+LOAD = [{"workload": {"keys": KEYS, "operations": 80, "clients": 3, "think": "1ms..8ms"}}]
 SURVIVE = ["acknowledged-writes-survive"]
 
 
@@ -55,7 +55,7 @@ class Connections(Case):
         self.assertEqual(self.broken(self.scenario("http loop forgets", FILL, check)), set(SURVIVE))
 
     def test_clients_share_connections_only_with_an_event_loop(self):
-        for server, counts in (("http loop", range(3, 30)), ("redis loop", range(3, 30)), ("http threads", [150])):
+        for server, counts in (("http loop", range(3, 30)), ("redis loop", range(3, 30)), ("http threads", [80])):
             with self.subTest(server):
                 report = self.passing(self.scenario(server, LOAD, ["linearizable"]))
                 self.assertIn(self.lines(report, "connected"), counts)

@@ -44,8 +44,8 @@ class Shapes(InitCase):
                          r"`write` failed: `PUT :8080/db/{key} {value}`: .*401")
 
     def test_the_output_of_a_command_line_client_is_taken_apart(self):
-        self.init(0, f"{STORE} maps", *system(f"write.run={STORE} client put {{key}} {{value}}"))
-        self.check_scenario("^Value: (.*) ", "stderr ~ ^error: no such key", "client del {key}")
+        self.init(0, f"{STORE} maps", *system("write.run=bash maps_client.sh put {key} {value}"))
+        self.check_scenario("^Value: (.*) ", "stderr ~ ^error: no such key", "maps_client.sh del {key}")
 
     def test_an_s3_port_needs_keys(self):
         output = self.init(1, f"{STORE} objects")

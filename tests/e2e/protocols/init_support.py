@@ -48,7 +48,7 @@ class InitCase(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
-        for name in "shaped_store.py", "grpc_store.py", "kv.proto":
+        for name in "shaped_store.py", "maps_client.sh", "grpc_store.py", "kv.proto":
             shutil.copy(Path(__file__).with_name(name), self.folder)
 
     def rejoin(self, status, *words):

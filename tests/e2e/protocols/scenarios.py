@@ -20,8 +20,8 @@ S3 = {"program": f"{STORE} s3", "s3": {"access-key": "id", "secret-key": "secret
 GRPC = {"program": "/usr/bin/python3 grpc_store.py", "read": 'grpc :50051 kv.Store/Get {"key": {key}}',
         "write": 'grpc :50051 kv.Store/Put {"key": {key}, "value": {value}}'}
 COMMAND = {"program": "sleep 9999",
-           "read": {"run": STORE + " get -- {key}", "output": "^Value: (.*)", "null-if": "stderr ~ no such key"},
-           "write": {"run": STORE + " put -- {key} {value}", "output": "^OK$", "refused-if": 3}}
+           "read": {"run": "sh command_store.sh get {key}", "output": "^Value: (.*)", "null-if": "stderr ~ no such key"},
+           "write": {"run": "sh command_store.sh put {key} {value}", "output": "^OK$", "refused-if": 3}}
 TLS = {"tls": {"ca": "server.pem", "cert": "client.pem"},
        "date": str(datetime.date.today() + datetime.timedelta(days=2))}
 ROUND = [{"write": "key-1", "expect": "ok"}, {"read": "key-1", "expect": "value"}]
@@ -32,7 +32,7 @@ def setUpModule():
     folder = tempfile.TemporaryDirectory()
     unittest.addModuleCleanup(folder.cleanup)
     FILES = Path(folder.name)
-    for name in ("stream_store.py", "grpc_store.py", "kv.proto"):
+    for name in ("stream_store.py", "command_store.sh", "grpc_store.py", "kv.proto"):
         shutil.copy(Path(__file__).with_name(name), FILES)
     for name in ("server", "client"):
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",

@@ -1,7 +1,6 @@
 """shaped_store.py SHAPE [CA]: an in-memory store on port 8080, with the interface that SHAPE names.
 
 With CA it speaks TLS with server.pem, and demands a client certificate unless CA is `none`.
-`shaped_store.py client VERB KEY [VALUE]` is a command-line client for the shape `maps`.
 """
 
 import base64
@@ -89,16 +88,6 @@ def serve_maps(file):
     file.write(f"{reply}\r\n".encode())
 
 
-def client(verb, *words):
-    words = (f"DM.{verb.upper()}", "client", *words)
-    with socket.create_connection(("localhost", 8080)) as server:
-        server.sendall((f"*{len(words)}\r\n" + "".join(f"${len(each)}\r\n{each}\r\n" for each in words)).encode())
-        reply = server.makefile().read().split()
-    if reply[0].startswith("-"):
-        sys.exit(f"error: no such key `{words[2]}`" if "KEY" in reply[0] else "error: usage")
-    print("Connected.", f"Value: {reply[1]} ({len(reply[1])} bytes)" if verb == "get" else "Done.", sep="\n")
-
-
 def serve(authority=None):
     if authority:
         import ssl
@@ -117,4 +106,4 @@ def serve(authority=None):
             pass
 
 
-(client if sys.argv[1] == "client" else serve)(*sys.argv[2:])
+serve(*sys.argv[2:])

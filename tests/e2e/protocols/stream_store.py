@@ -1,4 +1,4 @@
-"""A correct store in memory that speaks HTTP, S3 or the Redis protocol, or is its own command-line client.
+"""A correct store in memory that speaks HTTP, S3 or the Redis protocol.
 
 The keys `refusal`, `error`, `timeout`, `cut` and `garbage` make a write end that way, and all but the
 first apply it. After the prefix `get-`, they make a read end that way.
@@ -9,15 +9,12 @@ import hashlib
 import json
 import os
 import socket
-import ssl
-import sys
 import threading
 import time
 from urllib.parse import parse_qs, unquote, urlsplit
 
 parser = argparse.ArgumentParser()
-parser.add_argument("protocol", choices=["http", "s3", "redis", "revisions", "get", "put"])
-parser.add_argument("words", nargs="*")
+parser.add_argument("protocol", choices=["http", "s3", "redis", "revisions"])
 parser.add_argument("--tls", action="store_true")
 parser.add_argument("--leader", help="the node to which the others redirect")
 parser.add_argument("--forgets", action="store_true", help="acknowledge overwrites without making them")
@@ -116,28 +113,9 @@ def connected(sock):
         sock.close()
 
 
-def command_line(key, value=None):
-    """Keeps each value in a file."""
-    path, trouble = "/data/" + key.encode().hex(), trouble_of(key, value is not None)
-    if value is not None and trouble != "refusal":
-        with open(path, "w") as file:
-            file.write(value)
-    if trouble == "timeout":
-        time.sleep(1000)
-    if trouble == "cut":
-        os.kill(os.getpid(), 9)
-    if trouble:
-        print("\x00garbage")
-        sys.exit({"refusal": 3, "error": 1, "garbage": 0}[trouble])
-    if not os.path.exists(path):
-        sys.exit("no such key")
-    with open(path) as file:
-        print("OK" if value else f"Key: {key}\nValue: {file.read()}")
-
-
-if options.protocol in ("get", "put"):
-    sys.exit(command_line(*options.words))
 if options.tls:
+    import ssl
+
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain("server.pem")
     tls.load_verify_locations("client.pem")

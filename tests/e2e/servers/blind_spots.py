@@ -36,11 +36,18 @@ def printed(*words):
 
 
 class Server(Case):
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(folder.cleanup)
+        cls.program = Path(folder.name, "server")
+        printed("cc", "-g", "-pthread", "-o", cls.program, SOURCE)
+
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
-        self.compile()
+        shutil.copy(self.program, self.folder)
 
     def compile(self, *flags, to="server"):
         printed("cc", "-g", "-pthread", *flags, "-o", self.folder / to, SOURCE)
@@ -59,7 +66,7 @@ class Server(Case):
 
     def search(self, status, text, runs=8):
         shutil.rmtree(self.folder / "results", ignore_errors=True)
-        return self.call(status, "fuzz", text, "--runs", runs, "--no-shrink", "-x", "-j", 1)
+        return self.call(status, "fuzz", text, "--runs", runs, "--no-shrink", "--reseeds", 0, "-x", "-j", 1)
 
     def saved(self):
         return next((self.folder / "results/fuzz").rglob("*.yaml"))
@@ -121,16 +128,17 @@ class Searches(Server):
         nemesis = "nemesis: { from: 1s, until: 2s, mode: outages, faults: { crash: { every: 200ms } } }\n"
         open_ended = scenario("correct", WRITE, rest=nemesis)
         fixed = scenario("correct", WRITE, system="processors: 3", rest=nemesis + "disk: { sync: 7ms }")
+        varied, given = ({seed: self.schedule(text, seed) for seed in range(1, 12)} for text in (open_ended, fixed))
 
-        def values(text, key):
-            return {str(re.findall(rf" {key}: ([\d.nums]+)", self.schedule(text, seed))) for seed in range(1, 12)}
+        def values(schedules, key):
+            return {str(re.findall(rf" {key}: ([\d.nums]+)", each)) for each in schedules.values()}
 
         for key in ("processors", "sync"):
-            self.assertGreater(len(values(open_ended, key)), 1)
-            self.assertEqual(len(values(fixed, key)), 1)
-        self.assertNotIn("crash-window: 100ms", self.schedule(open_ended, 1))
+            self.assertGreater(len(values(varied, key)), 1)
+            self.assertEqual(len(values(given, key)), 1)
+        self.assertNotIn("crash-window: 100ms", varied[1])
         self.assertNotIn("crash-window: 100ms", self.schedule(open_ended + "seed: 5", 5))
-        self.assertIn("crash-window: 100ms", self.schedule(open_ended, 5))
+        self.assertIn("crash-window: 100ms", varied[5])
 
     def test_only_tolerated_faults_are_drawn(self):
         def faults(classes, seed):

@@ -48,7 +48,7 @@ class Program(Case):
 class Python(Program):
     def script(self, source, error, symptom=" in load"):
         self.write("main.py", PYTHON + source)
-        self.check("python3 main.py", error, symptom)
+        self.check("python3 -S main.py", error, symptom)
 
     def test_other_lines_do_not_hide_the_error(self):
         self.script("print('fatal error: retrying', file=sys.stderr); time.sleep(1); load()", "json")
@@ -76,7 +76,7 @@ asyncio.run(group(group(call(load), call(lambda: 1 / 0))))""", "json")
 
     def test_a_failure_with_an_older_symptom_still_fails(self):
         self.script("load()", "json")
-        search = ("fuzz", "case.yaml", "--runs", "1", "--no-shrink", "--out", "json=report.json")
+        search = ("fuzz", "case.yaml", "--runs", "1", "--no-shrink", "--reseeds", "0", "--out", "json=report.json")
         self.failing(*search)
         (saved,) = self.folder.rglob("schedule.yaml")
         slug = "programs-behave-unbroken-0123abcd"
@@ -182,14 +182,14 @@ while True:
     with listener.accept()[0] as connection:
         connection.recv(4096)
         connection.sendall({response!r})""")
-        return f"cluster: {{ nodes: 1, system: {{ program: python3 main.py, {forms} }} }}\n{rest}\n"
+        return f"cluster: {{ nodes: 1, system: {{ program: python3 -S main.py, {forms} }} }}\n{rest}\n"
 
     def names(self, reason, scenario):
         self.file(scenario)
         output = self.failing("run", "case.yaml")
         self.assertRegex(output, f"{reason}.*Why: [^.]*{reason}")
         self.assertNotRegex(output, "was refused|follows from the settings")
-        self.assertIn(reason, self.failing("fuzz", "case.yaml", "--runs", "1", "--no-shrink"))
+        self.assertIn(reason, self.failing("fuzz", "case.yaml", "--runs", "1", "--no-shrink", "--reseeds", "0"))
 
     def test_lines_may_end_with_lf(self):
         self.passing(self.serving(b"HTTP/1.1 200 OK\nContent-Length: 10\n\nclient-1/1"))

@@ -12,7 +12,7 @@ SCENARIO = """
 cluster:
   nodes: 3
   system:
-    program: python3 server.py MISTAKE {data}
+    program: python3 -S server.py MISTAKE {data}
     read: "GET :8080/{key}"
     write: "PUT :8080/{key} {value}"
 client: { tries: 1 }

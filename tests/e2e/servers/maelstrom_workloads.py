@@ -165,14 +165,14 @@ for line in sys.stdin:
         first = rejoin(f"run {flags}").stdout
         again = re.search(r"Next \(full report\): \S+ (.*) -v", first)[1]
         self.assertEqual(rejoin(again).stdout, first)
-        found = rejoin(f"fuzz {flags} --runs 20 -x -j 1 --no-shrink").stdout
+        found = rejoin(f"fuzz {flags} --runs 20 -x -j 1 --no-shrink --reseeds 0").stdout
         saved = rejoin(re.search(r"run \S*schedule.yaml", found)[0])
         self.assertEqual(saved.returncode, 1)
         self.assertIn("Ran n0..n1 (node-1..node-2) with 2 clients for 4s", saved.stdout)
 
     def test_a_correct_node_passes_a_shrunk_failure(self):
         flags = f"{node('floods')} -w broadcast --node-count 2 --time-limit 4 --rate 2 --nemesis partition"
-        self.assertEqual(rejoin(f"fuzz {flags} --runs 20 -x -j 1 --save-dir shrunk").returncode, 1)
+        self.assertEqual(rejoin(f"fuzz {flags} --runs 20 -x -j 1 --reseeds 0 --save-dir shrunk").returncode, 1)
         (shrunk,) = Path(FOLDER, "shrunk").rglob("shrunk.yaml")
         self.assertEqual(rejoin(f"run {shrunk}").returncode, 1)
         fixed = report(f"{shrunk} --maelstrom 'python3 -S node.py broadcast'")

@@ -22,7 +22,7 @@ found() {
   shift 3
   cd "$work/$name" || exit 1
   rm -rf results
-  "$rejoin" fuzz "$name.yaml" --seeds "$range" -j 1 --max-failures 1 "$@" > found.txt 2>&1
+  "$rejoin" fuzz "$name.yaml" --seeds "$range" -j 1 --max-failures 1 --reseeds 0 "$@" > found.txt 2>&1
   [ $? -eq 1 ] || fail "$name: the search found nothing" found.txt
   saved=$(find results -name shrunk.yaml -o -name schedule.yaml | sort | tail -1)
   [ -n "$saved" ] || fail "$name: nothing was saved" found.txt

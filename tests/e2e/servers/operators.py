@@ -64,7 +64,7 @@ class Searches(Deployed):
             self.files = {"script.sh": bug + "; exec sleep 999"}
             path = self.file(SCRIPT + steps("label: put, at: 1s, run: \"sh -c 'echo 1 > /data/row; sync'\"", *faults,
                                             "label: get, at: 5s, run: cat /data/row"))
-            search = "fuzz", path, "--runs", 1, "--save-dir", path.parent / "results"
+            search = "fuzz", path, "--runs", 1, "--reseeds", 2, "--save-dir", path.parent / "results"
             self.assertIn("operator step get", rejoin(*search).stdout)
             path.with_name("script.sh").write_text("exec sleep 999")
             self.assertRegex(rejoin(*search).stdout, "(?s)^PASS .*no longer fails")

@@ -38,7 +38,7 @@ class External(Case):
 
 class Handler(External):
     source = "init/quorum_store.py"
-    system = "handler: python3 quorum_store.py, settings: { mistake: MISTAKE }"
+    system = "handler: python3 -S quorum_store.py, settings: { mistake: MISTAKE }"
 
     def test_waiting_at_a_node_outside_the_majority_does_not_count(self):
         for fault in "isolate: node-3", "pause: node-3", "partition: [[node-3], [node-1, node-2]]":
@@ -68,7 +68,7 @@ class Handler(External):
 
 class Program(External):
     source = "servers/outages/server.py"
-    system = ('program: python3 server.py MISTAKE, read: "GET :8080/{key}", '
+    system = ('program: python3 -S server.py MISTAKE, read: "GET :8080/{key}", '
               'write: "PUT :8080/{key} {value}"')
 
     def test_waiting_at_a_node_outside_the_majority_does_not_count(self):

@@ -159,6 +159,7 @@ class Init(Store):
         """Returns the output on one line, and the file without its comments."""
         shutil.rmtree(self.folder / "new", ignore_errors=True)
         output = self.call(status, "init", "new", "--program", f"{STORE} {traits}", "--consistency", "eventual",
+                           "--set", "cluster.nodes=2",
                            *(word for each in settings for word in ("--set", f"cluster.system.{each}")))
         return " ".join(output.split()), re.sub("#.*", "", (self.folder / "new/scenario.yaml").read_text())
 

@@ -19,7 +19,7 @@ def scenario(traits, *steps, nodes=1, system="", rest=""):
 cluster:
   nodes: {nodes}
   system:
-    program: python3 server.py {traits}
+    program: python3 -S server.py {traits}
     read: {READ}
     write: "PUT :8080/v3/things/{{key}} {{value}}"
     remove: "DELETE :8080/v3/things/{{key}}"
@@ -79,7 +79,7 @@ class Waiting(Server):
 
     def test_init_finds_the_requests_of_a_slow_server_which_then_passes(self):
         for consistency in ("linearizable", "eventual"):
-            self.call(0, "init", "--program", "python3 server.py slow", "--consistency", consistency, consistency)
+            self.call(0, "init", "--program", "python3 -S server.py slow", "--consistency", consistency, consistency)
             text = (self.folder / consistency / "scenario.yaml").read_text()
             for line in ('remove: "DELETE :8080/v3/things/{key}"', 'ready: "GET :8080/alive/ping"', "100KiB",
                          f"extends: builtin:servers/{consistency}.yaml", "tolerates:", "\ncheck:"):
@@ -173,14 +173,14 @@ expect: { vacuous: [slow-disks] }
 check: [acknowledged-writes-survive]"""
 
     def test_aimed_crashes_find_an_answer_that_precedes_its_sync(self):
-        search = ("--no-shrink", "-x", "--runs")
+        search = ("--no-shrink", "--reseeds", 0, "-x", "--runs")
         self.call(0, "fuzz", self.file(scenario("", LOAD, rest=self.NEMESIS)), *search, 5)
         self.assertIn("is lost", self.call(1, "fuzz", self.file(scenario("late-sync", LOAD, rest=self.NEMESIS)), *search, 10))
 
     def test_shrinking_and_explaining_keep_what_they_have_when_the_time_is_over(self):
         file = self.file(scenario("forgetful", LOAD, "restart: node-1", rest="check: [acknowledged-writes-survive]"))
-        self.assertTrue(cut_short(self.folder, "shrinking stopped early", "shrink", file))
-        self.assertIn("1 key, 1 fault", self.call(0, "shrink", file))
+        self.assertTrue(cut_short(self.folder, "shrinking stopped early", "shrink", file, "--reseeds", 0))
+        self.assertIn("1 key, 1 fault", self.call(0, "shrink", file, "--reseeds", 0))
         self.assertTrue(cut_short(self.folder, "The time ran out", "explain", file))
 
     def test_a_search_keeps_the_files_of_each_seed(self):

@@ -6,6 +6,7 @@ usage: run.py REJOIN AREA [--guest | --host] [CASE_SUBSTRING]
 import importlib
 import json
 import os
+import py_compile
 import re
 import shutil
 import subprocess
@@ -94,6 +95,17 @@ def run_simulated(simulator, name, case):
     return [f"case {name}", f"passed {name}"]
 
 
+def copy_modules(directory):
+    """Guests start often, so they get the modules that this area has imported in compiled form too."""
+    for file in HERE.glob("*.py"):
+        copy = directory / file.name
+        shutil.copyfile(file, copy)
+        copy.chmod(0o644)
+        if file.stem in sys.modules:
+            # A guest sees other modification times than the host.
+            py_compile.compile(copy, invalidation_mode=py_compile.PycInvalidationMode.UNCHECKED_HASH)
+
+
 def main(rejoin, area, *words):
     if not os.path.exists(PYTHON):
         print("skipped: python3 is not installed")
@@ -109,9 +121,7 @@ def main(rejoin, area, *words):
     with tempfile.TemporaryDirectory() as scratch:
         directory = Path(scratch)
         directory.chmod(0o755)
-        for file in HERE.glob("*.py"):
-            shutil.copyfile(file, directory / file.name)
-            (directory / file.name).chmod(0o644)
+        copy_modules(directory)
         simulator = Simulator(os.path.abspath(rejoin), directory)
         if in_host and "--guest" not in words:
             results.append(report("host", in_host, on_host(directory, area, in_host)))

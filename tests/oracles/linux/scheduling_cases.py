@@ -156,9 +156,10 @@ def build_spinning(simulator):
 def spin(simulator, loop, *flags, **options):
     """Returns the report, and the microseconds, ticks and counter that the loop has printed."""
     build_spinning(simulator)
-    done = simulator.run(f"./spinning {loop}", [{"when": {"logged": "ended"}}], *flags, **options)
+    done = simulator.run(f"./spinning {loop}", [{"when": {"logged": "ended"}}], "--out=text=report.txt", *flags, **options)
     assert done.returncode == 0, (loop, done.stdout + done.stderr)
-    return " ".join(done.stdout.split()), *map(int, done.lines[0].split()[1:])
+    report = (simulator.directory / "report.txt").read_text() + done.stderr
+    return " ".join(report.split()), *map(int, done.lines[0].split()[1:])
 
 
 def command(simulator, *words):
@@ -171,9 +172,9 @@ def command(simulator, *words):
 @simulated(SPINS)
 def test_a_loop_whose_state_repeats_is_preempted_exactly(simulator):
     for loop in ("flag", "mutex", "spinlock", "wrapping", "saturating", "ping-pong", "rdtsc", "signal"):
-        _, microseconds, ticks, _ = spin(simulator, loop, "--verify")
+        report, microseconds, ticks, _ = spin(simulator, loop, "--verify")
         assert 199_000 < microseconds < 300_000 and ticks == 20, (loop, microseconds, ticks)
-        assert MAY_DIFFER not in command(simulator, "run", "scenario.yaml"), loop
+        assert MAY_DIFFER not in report, loop
 
 
 @simulated(SPINS)
@@ -195,9 +196,7 @@ def test_a_long_computation_is_not_preempted(simulator):
 
 @simulated(SPINS)
 def test_run_and_fuzz_name_a_thread_that_was_preempted_inexactly(simulator):
-    spin(simulator, "unbounded")
-    for words in (["run"], ["fuzz", "--runs", "1"]):
-        report = command(simulator, *words, "scenario.yaml")
+    for report in spin(simulator, "unbounded")[0], command(simulator, "fuzz", "--runs", "1", "scenario.yaml"):
         for part in (MAY_DIFFER, "(spinning) of /app/spinning on node-1, at 0."):
             assert part in report, report
 

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 
 from kit import simulated
@@ -12,7 +13,10 @@ WAIT = [{"at": "5s", "wait": True}]
 
 def build(simulator, *flags):
     source = os.path.join(os.path.dirname(__file__), "shortcuts.c")
-    subprocess.run(["cc", "-O1", "-pthread", "-mno-red-zone", *flags, "-o", simulator.directory / "calls", source], check=True)
+    built = simulator.directory / "".join(("built", *flags))
+    if not built.exists():
+        subprocess.run(["cc", "-O1", "-pthread", "-mno-red-zone", *flags, "-o", built, source], check=True)
+    shutil.copy(built, simulator.directory / "calls")
 
 
 def events(simulator, timeline, system):

@@ -8,7 +8,6 @@
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
-#include <x86intrin.h>
 
 enum { TICKS = 20 };  // of 10 ms
 static volatile long ticks, counter, turn, traps;
@@ -23,7 +22,7 @@ static long microseconds(void) {
 
 // Zero means taken, unlike in most locks.
 static void lock_inverted(void) {
-  while (!__atomic_exchange_n(&spinlock, 0, __ATOMIC_ACQUIRE)) _mm_pause();
+  while (!__atomic_exchange_n(&spinlock, 0, __ATOMIC_ACQUIRE)) __builtin_ia32_pause();
 }
 
 static void* tick(void* unused) {
@@ -56,7 +55,7 @@ static void on_trap(int signal) {
 }
 
 static void flag(void) {
-  while (ticks < TICKS) _mm_pause();
+  while (ticks < TICKS) __builtin_ia32_pause();
 }
 static void with_mutex(void) {
   while (ticks < TICKS) {
@@ -101,7 +100,7 @@ static void ping_pong(void) {
   flag();
 }
 static void timestamp_counter(void) {
-  while (ticks < TICKS) (void)__rdtsc();
+  while (ticks < TICKS) (void)__builtin_ia32_rdtsc();
 }
 static void blocked_trap(void) {
   sigset_t set;

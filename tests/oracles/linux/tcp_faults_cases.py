@@ -1,12 +1,9 @@
 """TCP between two nodes under faults. Node 1 listens, and node 2 connects after one second."""
 
 import errno
-import hashlib
-import random
 import select
 import socket
 import struct
-import subprocess
 import threading
 import time
 from socket import IPPROTO_TCP, SOL_SOCKET
@@ -186,6 +183,9 @@ def test_a_machine_without_power_sends_nothing(simulator):
 
 
 def transfer_random_bytes(node):
+    import hashlib
+    import random
+
     (sock,) = connections(node)
     data = random.Random(1).randbytes(500_000)
     if node == 2:
@@ -283,6 +283,8 @@ def test_a_reset_fault_ends_connections_at_both_ends(simulator):
 
 @simulated("the manual, network.stream")
 def test_stream_settings_get_a_warning(simulator):
+    import subprocess
+
     simulator.run("sleep 1d", [{"at": "1s", "wait": True}], network={"stream": {"rto-min": "1s"}})
     command = [simulator.rejoin, "validate", simulator.directory / "scenario.yaml"]
     assert "programs have the TCP" in subprocess.run(command, capture_output=True, text=True, check=True).stdout

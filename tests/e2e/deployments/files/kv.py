@@ -1,11 +1,11 @@
 """kv.py LISTEN [PEER...]: a store in memory that copies each write to its peers before it answers.
 
 With JOIN=ADDRESS, it exits unless it reaches that address at once. With LEADER=ADDRESS, it redirects
-writes there.
+writes there. It uses `_socket`, which is much quicker to import than `socket`.
 """
+import _socket
 import _thread
 import os
-import socket
 import sys
 
 listen, *peers = sys.argv[1:]
@@ -14,16 +14,20 @@ data = {}
 
 def endpoint(address):
     host, port = address.rsplit(":", 1)
-    return host, int(port)
+    return host.encode(), int(port)  # a name as text would import the IDNA codec
 
 
 def ask(address, request):
+    peer = _socket.socket()
+    peer.settimeout(0.3)
     try:
-        with socket.create_connection(endpoint(address), timeout=0.3) as peer:
-            peer.sendall(request)
-            return peer.recv(100) != b""
+        peer.connect(endpoint(address))
+        peer.sendall(request)
+        return peer.recv(100) != b""
     except OSError:
         return False
+    finally:
+        peer.close()
 
 
 def answer(request):
@@ -42,16 +46,22 @@ def answer(request):
     return b"200 OK\r\n\r\n"
 
 
-def serve(client):
-    with client:
+def serve(descriptor):
+    client = _socket.socket(fileno=descriptor)
+    try:
         request = client.recv(4096)
         if b" HTTP/" in request:
             client.sendall(b"HTTP/1.1 " + answer(request))
+    finally:
+        client.close()
 
 
-print("\x1b[32mstarting\x1b[0m on", socket.gethostname(), flush=True)
+print("\x1b[32mstarting\x1b[0m on", _socket.gethostname(), flush=True)
 if "JOIN" in os.environ and not ask(os.environ["JOIN"], b"GET / HTTP/1.1\r\n\r\n"):
     sys.exit("\x1b[1;31mcannot join\x1b[m")
-server = socket.create_server(endpoint(listen))
+server = _socket.socket()
+server.setsockopt(_socket.SOL_SOCKET, _socket.SO_REUSEADDR, 1)
+server.bind(endpoint(listen))
+server.listen()
 while True:
-    _thread.start_new_thread(serve, (server.accept()[0],))
+    _thread.start_new_thread(serve, (server._accept()[0],))

@@ -1,40 +1,47 @@
-"""An unreplicated store. A node claims to lead while it has the file /tmp/leader."""
+"""An unreplicated store. A node claims to lead while it has the file /tmp/leader.
 
-import http.server
+It does without http.server, whose import takes longer than most runs.
+"""
+
+import _socket
 import os
+import select
 import sys
 
 values = {}
 
 
-class Store(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        if self.path == "/leader":
-            self.answer(200 if os.path.exists("/tmp/leader") else 503)
-        else:
-            self.answer(200, values[self.path]) if self.path in values else self.answer(404)
-
-    def do_PUT(self):
-        values[self.path] = self.rfile.read(int(self.headers["Content-Length"]))
-        print("stored", self.path, "from", self.client_address[0], file=sys.stderr, flush=True)
-        self.answer(200)
-
-    def answer(self, status, body=b""):
-        self.send_response(status)
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_):
-        pass
+def answer(stream, sender):
+    method, path, _ = stream.readline().decode().split()
+    headers = dict(line.lower().split(b":", 1) for line in iter(lambda: stream.readline().strip(), b""))
+    if method == "PUT":
+        values[path] = stream.read(int(headers[b"content-length"]))
+        print("stored", path, "from", sender, file=sys.stderr, flush=True)
+        return 200, b""
+    if path == "/leader":
+        return 200 if os.path.exists("/tmp/leader") else 503, b""
+    return (200, values[path]) if path in values else (404, b"")
 
 
-class Server(http.server.HTTPServer):
-    leads = False
+def serve(descriptor, address):
+    link = _socket.socket(fileno=descriptor)
+    try:
+        with open(descriptor, "rb", closefd=False) as stream:
+            if stream.peek(1):
+                link.sendall(b"HTTP/1.0 %d Status\r\n\r\n%s" % answer(stream, address[0]))
+    except OSError as error:
+        print("a client has gone:", error, file=sys.stderr)
+    link.close()
 
-    def service_actions(self):
-        if self.leads != os.path.exists("/tmp/leader"):
-            self.leads = not self.leads
-            print("I lead" if self.leads else "I follow", flush=True)
 
-
-Server(("", 8080), Store).serve_forever()
+listener = _socket.socket()
+listener.setsockopt(_socket.SOL_SOCKET, _socket.SO_REUSEADDR, 1)
+listener.bind(("", 8080))
+listener.listen()
+leads = False
+while True:
+    if select.select([listener], [], [], 0.5)[0]:
+        serve(*listener._accept())
+    if leads != os.path.exists("/tmp/leader"):
+        leads = not leads
+        print("I lead" if leads else "I follow", flush=True)
