@@ -22,7 +22,7 @@ Container Deployment::container_of(NodeId node) const {
   out.start_after.insert(container.start_after.begin(), container.start_after.end());
   out.start_after.erase(node);
   if (!out.restart) out.restart = container.restart;
-  return out;
+  return out;  // NOLINT(clang-analyzer-core.StackAddressEscape): an empty tree points to itself
 }
 
 std::uint16_t Deployment::port_on(NodeId node, std::uint16_t port) const {

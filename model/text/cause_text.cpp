@@ -113,7 +113,8 @@ struct Merger {
   }
 
   void add(Clause& into, const Clause& from) const {
-    TreeSet<Address> all((into.link.*side).begin(), (into.link.*side).end());
+    TreeSet<Address> all;
+    all.insert((into.link.*side).begin(), (into.link.*side).end());
     all.insert((from.link.*side).begin(), (from.link.*side).end());
     (into.link.*side).assign(all.begin(), all.end());
     if (into.link.at && from.link.at)

@@ -151,7 +151,7 @@ class Search {
     for (const SettingChange& each : changes) task.changes[each.path] = each.to;
     const auto found = finished_.find(task);
     if (found == finished_.end()) {
-      missing_.insert(std::move(task));
+      missing_.insert(task);
       return nullptr;
     }
     used_.insert(&found->second);
