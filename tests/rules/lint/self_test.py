@@ -109,12 +109,10 @@ class LintTest(unittest.TestCase):
         script.write_text(re.sub(r"(?m)^TIDY_PASSED = .*", f'TIDY_PASSED = "{git("rev-parse", "HEAD")}"', script.read_text()))
         self.expect("clang-tidy-changed")
         self.expect("clang-tidy", ["src/a.cpp"])
-        write("src/a.cpp", NULL_READ + "
-")
+        write("src/a.cpp", NULL_READ + "\n")
         self.expect("clang-tidy-changed", ["src/a.cpp"])
         git("checkout", "src/a.cpp")
-        write(".clang-tidy", Path(".clang-tidy").read_text() + "
-")
+        write(".clang-tidy", Path(".clang-tidy").read_text() + "\n")
         self.expect("clang-tidy-changed", ["src/a.cpp"])
 
     def test_old_files_stay_exempt_when_they_are_moved_and_rewritten(self):
