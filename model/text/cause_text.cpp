@@ -113,10 +113,10 @@ struct Merger {
   }
 
   void add(Clause& into, const Clause& from) const {
-    TreeSet<Address> all;
-    all.insert((into.link.*side).begin(), (into.link.*side).end());
-    all.insert((from.link.*side).begin(), (from.link.*side).end());
-    (into.link.*side).assign(all.begin(), all.end());
+    std::vector<Address>& all = into.link.*side;
+    all.insert(all.end(), (from.link.*side).begin(), (from.link.*side).end());
+    algo::stable_sort(all);
+    all.erase(std::unique(all.begin(), all.end()), all.end());
     if (into.link.at && from.link.at)
       into.has_several_times |= to_seconds_text(*into.link.at) != to_seconds_text(*from.link.at);
     into.link.at = std::max(into.link.at, from.link.at);
