@@ -166,8 +166,8 @@ if("${CMAKE_BUILD_TYPE} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" 
     AND REJOIN_REAL AND REJOIN_UNITY AND NOT REJOIN_SANITIZE)
   set(flavour $<IF:$<BOOL:${REJOIN_OPTIMIZE_CORE}>,optimized,plain>)
 endif()
-rejoin_test("rules/build: each part stays within its budget of compile time" TIER default TARGETS rejoin
-  COMMAND python3 -B ${here}/rules/build/budget.py ${CMAKE_CURRENT_BINARY_DIR}/objects.txt ${flavour})
+rejoin_test("rules/compile_time: each part stays within its budget of compile time" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/rules/compile_time/budget.py ${CMAKE_CURRENT_BINARY_DIR}/objects.txt ${flavour})
 rejoin_test("e2e/dev: a smaller program does all that the complete one does, or asks for a part" TIER default
   TARGETS rejoin-runner rejoin-search rejoin COMMAND python3 -B ${here}/e2e/dev/parts_test.py ${PROJECT_BINARY_DIR})
 rejoin_test("bench: the benchmarks build and start" TIER extended TARGETS rejoin_bench
