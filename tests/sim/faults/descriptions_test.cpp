@@ -29,6 +29,16 @@ TEST_CASE("the description of a fault rounds drawn values") {
   CHECK(described("slow-link", {{"extra", "12345us..1234567us"}}) ==
         "messages take 12.3ms..1.23s longer");
   CHECK(readable_value(Duration(-1234567us)) == "-1.23s");
+  const auto says = [](const char* fault, const char* name, const char* value) {
+    return doctest::String(described(fault, {{"target", "node-1"}, {name, value}}).c_str());
+  };
+  using doctest::Contains;
+  CHECK(says("clock-drift", "rate", "-999000ppm") == Contains("drifts by -99.9%"));
+  CHECK(says("clock-drift", "rate", "200ppm") == Contains("drifts by +200ppm"));
+  CHECK(says("slow-disk", "extra", "646091us..1254999us") == Contains("646ms..1.25s"));
+  CHECK(says("slow-disk", "extra", "999999us..9844078ms") == Contains("1s..2h44m"));
+  CHECK(says("slow-disk", "extra", "10049us..59999ms") == Contains("10ms..1m"));
+  CHECK(says("slow-link", "extra", "646091us..1h10m30s") == Contains("646ms..1h10m30s"));
 }
 
 TEST_CASE("the description of a fault keeps values that a user would type") {
