@@ -111,8 +111,8 @@ rejoin_library(reports PART search
     reports/measured
   LINK ${fmt} Eigen3::Eigen found::range-v3)
 rejoin_library(checkers PART search CORE
-  FOLDERS sim/history/convergence sim/history/formats sim/history/kafka sim/history/locks
-    sim/history/transactions sim/history/workloads)
+  FOLDERS sim/history/formats sim/history/kafka sim/history/locks sim/history/transactions
+    sim/history/workloads)
 rejoin_library(attach PART search CORE
   FOLDERS sim/hosting/attach sim/hosting/inspect sim/run/verify scenarios/systems)
 rejoin_library(hosting PART search FOLDERS sim/hosting LINK ${fmt} ${re2} ${CMAKE_DL_LIBS})

@@ -33,7 +33,8 @@ rejoin_suite(consensus FOLDERS model protocols/log protocols/raft protocols/memb
     protocols/partitioning protocols/coordinator protocols/node protocols/assembly
   LINK rejoin_protocols rejoin_model)
 rejoin_suite(kernel FOLDERS sim/distributions sim/kernel sim/faults LINK rejoin_kernel rejoin_model)
-rejoin_suite(invariants FOLDERS sim/history sim/history/workloads sim/invariants sim/invariants/checkers
+rejoin_suite(invariants FOLDERS sim/history sim/history/convergence sim/history/workloads
+    sim/invariants sim/invariants/checkers
     sim/invariants/checkers/audits sim/invariants/checkers/clients sim/invariants/checkers/cluster
     sim/invariants/checkers/data sim/invariants/checkers/liveness sim/invariants/checkers/programs
     sim/invariants/checkers/raft sim/invariants/reads
@@ -169,7 +170,9 @@ endif()
 rejoin_test("rules/compile_time: each part stays within its budget of compile time" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/rules/compile_time/budget.py ${CMAKE_CURRENT_BINARY_DIR}/objects.txt ${flavour})
 rejoin_test("e2e/dev: a smaller program does all that the complete one does, or asks for a part" TIER default
-  TARGETS rejoin-runner rejoin-search rejoin COMMAND python3 -B ${here}/e2e/dev/parts_test.py ${PROJECT_BINARY_DIR})
+  TARGETS rejoin-runner rejoin-search rejoin COMMAND python3 -B ${here}/e2e/dev/parts_test.py ${PROJECT_BINARY_DIR} Parts)
+rejoin_test("e2e/dev: the runner reports each shipped scenario as the complete program does" TIER nightly
+  TARGETS rejoin-runner rejoin-search rejoin COMMAND python3 -B ${here}/e2e/dev/parts_test.py ${PROJECT_BINARY_DIR} Shipped)
 rejoin_test("bench: the benchmarks build and start" TIER extended TARGETS rejoin_bench
   PACKAGES libbenchmark-dev
   COMMAND sh -c [[for b in "$0"/*_bench; do "$b" --benchmark_list_tests || exit; done]]

@@ -1,6 +1,7 @@
 #include "sim/invariants/merged_reads.hpp"
 
 #include "model/algo.hpp"
+#include "model/check.hpp"
 #include "model/tree_map.hpp"
 #include "sim/history/workload.hpp"
 
@@ -55,8 +56,9 @@ std::vector<Violation> MergedReads::check(const std::vector<Entry>& entries,
     if (!is_read && may_be_missed && op.outcome == history::Outcome::ok)
       op.outcome = history::Outcome::unknown;
   }
-  const history::Workload& model = *history::Workloads::find(model_);
-  history::Report result = history::check(model, plain, default_params(model.params()));
+  const history::Workload* const model = history::Workloads::find(model_);
+  CHECK_THAT(model != nullptr);
+  history::Report result = history::check(*model, plain, default_params(model->params()));
   count_judgement(result.checked);
   leave_undecided(result.undecided);
   return std::move(result.violations);

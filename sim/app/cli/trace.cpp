@@ -7,11 +7,13 @@
 #include <utility>
 
 #include "model/algo.hpp"
+#include "model/params.hpp"
 #include "model/printable.hpp"
 #include "model/text/strings.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/app/parts.hpp"
 #include "sim/run/base/descriptions.hpp"
 #include "sim/run/timeline/probe_load.hpp"
 
@@ -147,6 +149,7 @@ std::optional<std::string> TraceFilter::add(std::string_view term) {
     const std::vector<std::string> known = kind_names();
     const auto found = algo::find(known, folded(value), folded);
     if (found == known.end()) {
+      if (!is_misspelled(value, known)) require_next_part("the kind `" + value + "`");
       return bad_term("there is no kind `" + value + "`", hint_of(value, known, "kinds"));
     }
     kinds_.push_back(*found);

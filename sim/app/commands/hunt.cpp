@@ -333,7 +333,8 @@ const bool kRegistered = Commands::add(
                {ExitStatus::interrupted, "Interrupted."}},
      .flags = declare_flags,
      .read = read_flags,
-     .activity = "hunting"});
+     .activity = "hunting",
+     .needs = Part::servers});
 
 }  // namespace
 }  // namespace rejoin::app::hunt_command

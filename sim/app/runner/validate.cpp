@@ -100,10 +100,14 @@ ExitStatus validate_as_json(Selection selection) {
 }
 
 ExitStatus validate(Selection selection, bool resolved) {
-  ExitStatus status = ExitStatus::as_expected;
+  // Nothing is printed before the last file is read, because any file may need another part.
+  std::vector<tl::expected<std::vector<Job>, std::string>> files;
   for (const std::string& file : std::exchange(selection.files, {})) {
     selection.files = {file};
-    const auto jobs = load_whole(selection);
+    files.push_back(load_whole(selection));
+  }
+  ExitStatus status = ExitStatus::as_expected;
+  for (const auto& jobs : files) {
     if (!jobs) {
       print_error(jobs.error());
       status = ExitStatus::bad_input;

@@ -1,4 +1,4 @@
-"""parts_test.py BUILD: a smaller program does all that the complete one does, or asks ./dev for a part."""
+"""parts_test.py BUILD [CLASS]: a smaller program does all that the complete one does, or asks ./dev for a part."""
 
 import os
 import re
@@ -19,7 +19,7 @@ def without_real_time(text):
     return re.sub(r'"wall_ns": \d+|[\d.,]+ ?(?:seeds/s|s/seed)|(?<= in )[\d.]+ \S?s$', "", text, flags=re.MULTILINE)
 
 
-class Parts(unittest.TestCase):
+class Case(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.dev = self.folder / "dev"
@@ -57,6 +57,8 @@ class Parts(unittest.TestCase):
         self.assertTrue(listed)
         return [line.partition("\t")[0] for line in listed]
 
+
+class Parts(Case):
     def test_the_runner_alone_reports_a_failure_with_its_cause_and_its_cure(self):
         done = self.assert_answers("runner", "run", "t0-t5", "--no-expect")
         self.assertRegex(done.stdout, r"(?s)Reruns\s+confirm.*--sync")
@@ -65,6 +67,8 @@ class Parts(unittest.TestCase):
 
     def test_random_faults_and_settings_are_the_same_in_the_smaller_programs(self):
         self.assert_answers("runner", "run", "partition-rejoin", "--format", "json")
+        for merged in "cases/counters-apart", "fuzz/sets":  # Their checks use the models of two workloads.
+            self.assert_answers("runner", "run", ROOT / f"scenarios/{merged}.yaml", "--format", "json")
         self.assert_answers("search", "run", "everything", "--format", "json")  # It has workloads with models.
         self.assertIn("PASS", self.assert_answers("search", "fuzz", "partition-rejoin", "--runs", 2, "-j1").stdout)
 
@@ -84,6 +88,13 @@ class Parts(unittest.TestCase):
                 file = self.write(f"format: 1\n{form % name}\n")
                 self.assertEqual(self.follow("validate", file)[1].stderr, self.start("servers", "validate", file).stderr)
         self.assert_answers("search", "validate", "t0-t5", "--sync", "handler")
+
+    def test_no_file_is_reported_before_a_later_one_asks_for_a_part(self):
+        faults = sorted((ROOT / "scenarios/faults").glob("*.yaml"))  # more than a buffer of output
+        self.assert_answers("search", "validate", *faults, ROOT / "scenarios/systems/primary-backup/primary-backup.yaml")
+
+    def test_a_trace_can_name_the_messages_of_a_later_part(self):
+        self.assert_answers("search", "run", "t0-t5", "--trace", "kind=HandlerQuery")
 
     def test_sections_that_the_runner_would_ignore_are_asked_for(self):
         self.assert_answers("search", "run", ROOT / "tests/e2e/released/71a3cc35/none.yaml")
@@ -108,4 +119,13 @@ class Parts(unittest.TestCase):
         self.assertIn("the flag --verify needs the part `search`", done.stderr)
 
 
-unittest.main(argv=sys.argv[:1])
+class Shipped(Case):
+    def test_each_scenario_of_the_built_in_store_gives_the_same_report(self):
+        files = [path for path in sorted((ROOT / "scenarios").rglob("*.yaml")) if self.follow("validate", path)[0] == "runner"]
+        self.assertGreater(len(files), 100)
+        for path in files:
+            with self.subTest(path.name):
+                self.assert_answers(None, "run", path, "--runs", 1, "--format", "json")
+
+
+unittest.main(argv=[sys.argv[0], *sys.argv[2:]])

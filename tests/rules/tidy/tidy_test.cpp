@@ -133,7 +133,6 @@ const std::vector<std::vector<std::string>> kLaterParts = {{"reports/campaign",
                                                             "sim/app/search",
                                                             "sim/app/verify",
                                                             "sim/explore",
-                                                            "sim/history/convergence",
                                                             "sim/history/formats",
                                                             "sim/history/kafka",
                                                             "sim/history/locks",
@@ -566,8 +565,8 @@ TEST_CASE("the directories of unit tests mirror the source") {
 
 TEST_CASE("every plugin has a test of its own stem") {
   const std::vector<std::string> plugin_folders = {
-      "protocols/sync", "protocols/versions",    "protocols/partitioning", "sim/distributions",
-      "sim/faults",     "sim/history/workloads", "sim/invariants"};
+      "protocols/sync", "protocols/versions",    "protocols/partitioning",  "sim/distributions",
+      "sim/faults",     "sim/history/workloads", "sim/history/convergence", "sim/invariants"};
   static const std::regex registration(
       R"(\b((Mechanisms|Conflicts|Placements|Distributions|Faults|Invariants)::add|add_workload|register_invariant<\w+>)\()");
   std::vector<std::string> complaints;
