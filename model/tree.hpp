@@ -273,7 +273,11 @@ class Tree : public Links {
 template <class Key, class Item>
 std::compare_three_way_result_t<Item> operator<=>(const Tree<Key, Item>& a,
                                                   const Tree<Key, Item>& b) {
-  return std::lexicographical_compare_three_way(a.begin(), a.end(), b.begin(), b.end());
+  // libc++ 16 has no std::lexicographical_compare_three_way.
+  for (auto x = a.begin(), y = b.begin(); x != a.end() && y != b.end(); ++x, ++y) {
+    if (const auto order = *x <=> *y; std::is_neq(order)) return order;
+  }
+  return a.size() <=> b.size();
 }
 
 }  // namespace rejoin::tree_detail

@@ -171,7 +171,7 @@ rejoin_test("rules/compile_time: each part stays within its budget of compile ti
   COMMAND python3 -B ${here}/rules/compile_time/budget.py ${CMAKE_CURRENT_BINARY_DIR}/objects.txt ${flavour})
 rejoin_test("e2e/dev: a smaller program does all that the complete one does, or asks for a part" TIER default
   TARGETS rejoin-runner rejoin-search rejoin COMMAND python3 -B ${here}/e2e/dev/parts_test.py ${PROJECT_BINARY_DIR} Parts)
-rejoin_test("e2e/dev: the runner reports each shipped scenario as the complete program does" TIER nightly
+rejoin_test("e2e/dev: the runner reports each shipped scenario as the complete program does" TIER campaign
   TARGETS rejoin-runner rejoin-search rejoin COMMAND python3 -B ${here}/e2e/dev/parts_test.py ${PROJECT_BINARY_DIR} Shipped)
 rejoin_test("bench: the benchmarks build and start" TIER extended TARGETS rejoin_bench
   PACKAGES libbenchmark-dev
