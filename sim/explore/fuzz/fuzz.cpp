@@ -154,7 +154,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       progress.seconds_max = limit_.seconds_from(since);
       if (awaits_hang) {
         progress.awaited_seed = next_seed_;
-        progress.seconds_max += std::chrono::duration<double>(options_.hang_wait()).count();
+        progress.seconds_max += std::chrono::duration<double>(options_.hang_wait).count();
       }
       progress.failed = tally_.failing.size();
       for (const Group& group : groups_) {
@@ -210,12 +210,12 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     const auto mean =
         (*last_result_ - seeds_started_) / ran * std::min<std::int64_t>(options_.jobs, ran);
     if (Clock::now() - *last_result_ <= kSlowdownMax * mean) return false;
-    if (!limit_.is_over(options_.hang_wait())) return true;
+    if (!limit_.is_over(options_.hang_wait)) return true;
     own_warnings_.push_back(
         "seed " + std::to_string(next_seed_) +
         " was far slower than the others and may hang, but it counts as not run, because it had "
         "not ended " +
-        rejoin::to_text(Duration(options_.hang_wait())) + " after the time limit");
+        rejoin::to_text(Duration(options_.hang_wait)) + " after the time limit");
     return false;
   }
 

@@ -85,7 +85,7 @@ struct FuzzOptions {
 
   // The longest real time that a search waits beyond `time_max` for a seed that may hang. A hang
   // shows after two attempts, and the rest allows for a busy machine.
-  [[nodiscard]] std::chrono::milliseconds hang_wait() const { return 5 * patience / 2; }
+  std::chrono::milliseconds hang_wait = 5 * patience / 2;
 };
 
 // What a campaign needs on disk, found out before the first seed.

@@ -82,7 +82,7 @@ TEST_CASE("the wait for a seed that may hang has a bound, and the report names t
   StuckSearch search;
   search.let_pass(1);
   search.options.time_max = std::chrono::seconds(2);
-  search.options.patience = std::chrono::milliseconds(400);
+  search.options.hang_wait = std::chrono::seconds(1);
   const CampaignRecord record = search.run();
   CHECK(record.ran == 1);
   CHECK(record.failed + record.unknown == 0);
