@@ -218,9 +218,9 @@ if(REJOIN_REAL)
     TARGETS rejoin PACKAGES ${go} python3-pytest@pytest
     COMMAND python3 -B ${here}/rules/manual/guides.py ${rejoin})
 endif()
-rejoin_test("e2e/builds: the default tests pass under ASan and UBSan" TIER nightly
+rejoin_test("e2e/builds: a sample of the default tests passes under ASan and UBSan" TIER nightly
   PACKAGES git python3-psutil procps iproute2 lsof
-  PROPERTIES RUN_SERIAL TRUE COMMAND ${here}/e2e/builds/sanitizers.sh)
+  PROPERTIES RUN_SERIAL TRUE COMMAND ${here}/e2e/builds/sanitizers.sh --sample)
 rejoin_test("e2e/builds: each source file compiles alone" TIER nightly
   PACKAGES clang-16 libbenchmark-dev libvalijson-dev PROPERTIES RUN_SERIAL TRUE
   COMMAND python3 -B ${here}/e2e/builds/sources_alone.py ${PROJECT_BINARY_DIR}/alone)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# sanitizers.sh [NAME]: runs the default tests, or those with NAME, under AddressSanitizer and UBSan.
+# sanitizers.sh [--sample|NAME]: runs `./dev test` with that argument under AddressSanitizer and UBSan.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 # g++ warns falsely about instrumented code.

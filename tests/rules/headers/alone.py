@@ -1,7 +1,7 @@
 """alone.py COMPILER INCLUDE_DIRECTORIES: every header compiles alone, and all compile together.
 
 Parsing the standard library takes nearly all the time. A header that includes one of BASES, directly
-or not, is therefore compiled with that base precompiled, which declares nothing it would lack otherwise.
+or not, is therefore compiled with the largest such base precompiled, which declares nothing it would lack.
 """
 
 import functools
@@ -14,8 +14,20 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-# Largest first.
-BASES = ["model/run_record.hpp", "model/schedule.hpp", "model/facts.hpp", "model/wire.hpp", "model/time.hpp"]
+BASES = [
+    "model/facts.hpp",
+    "model/run_record.hpp",
+    "model/schedule.hpp",
+    "model/time.hpp",
+    "model/wire.hpp",
+    "protocols/store/store.hpp",
+    "sim/explore/trial.hpp",
+    "sim/invariants/world.hpp",
+    "sim/kernel/kernel.hpp",
+    "sim/scenario/scenario.hpp",
+    "sim/servers/linux/filesystem/inode.hpp",
+    "sim/system/observer.hpp",
+]
 
 
 @functools.cache
@@ -33,7 +45,7 @@ def main(compiler: str, directories: str) -> int:
     with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
 
         def precompile(base: str) -> str:
-            wrapper = Path(scratch, Path(base).name)
+            wrapper = Path(scratch, base.replace("/", "_"))
             wrapper.write_text(f'#include "{base}"\n')
             subprocess.run([*command, "-x", "c++-header", wrapper, "-o", f"{wrapper}.gch"], check=True)
             return f"-include{wrapper}"
@@ -44,7 +56,8 @@ def main(compiler: str, directories: str) -> int:
             check = [*command, *base, "-fsyntax-only", "-x", "c++", "-"]
             return subprocess.run(check, input=source, text=True).returncode == 0
 
-        precompiled = dict(zip(BASES, pool.map(precompile, BASES), strict=True))
+        bases = sorted(BASES, key=lambda base: len(included_by(base)), reverse=True)
+        precompiled = dict(zip(bases, pool.map(precompile, bases), strict=True))
         # Together as well: two classes of one name would link, and run each other's functions.
         results = list(pool.map(compiles, [headers, *([header] for header in headers)]))
     print(f"{len(headers)} headers, {results.count(False)} failures")

@@ -20,12 +20,13 @@ TIERS = ("default", "extended", "nightly", "campaign")
 PARTS = {
     "sanitizers": r"e2e/builds: .* under ASan",
     "sources": r"e2e/builds|rules/",
-    "builds": r"bench|e2e/install|oracles/digests|page",
+    "builds": r"bench|e2e/cli: every example|e2e/install|oracles/digests|page",
     "servers": r"e2e/(deployments|machine|protocols|servers)|oracles/(defects|linux)|sim/servers",
     "store": r"",
 }
 SKIPS = "support/runner/skips.txt"
 SLOWEST_SHOWN = 20
+SAMPLE_DAYS = 4
 STRING = r'"(?:[^"\\]|\\.)*"'
 CASE = re.compile(
     rf'^TEST_CASE(?:_FIXTURE)?\((?:\s*\w+,)?((?:\s*{STRING})+)(?:\s*\*\s*doctest::test_suite\("(\w+)"\))?',
@@ -107,6 +108,12 @@ def select(tests: list[Test], tiers: set[str], name: str | None) -> list[Test]:
     # A nightly test builds for minutes, so a common word must not select one by accident.
     chosen = [test for test in matching if test.tier in (tiers or {"default", "extended"})]
     return chosen if chosen or len(tiers) == 1 else matching
+
+
+def sample(tests: list[Test], day: int) -> list[Test]:
+    """Returns all doctest cases, and each other test once in SAMPLE_DAYS consecutive days."""
+    scripts = [test for test in tests if not test.file]
+    return [test for test in tests if test.file] + scripts[day % SAMPLE_DAYS :: SAMPLE_DAYS]
 
 
 def ctest_numbers(build: Path, chosen: list[Test], whole_tiers: bool) -> list[int]:
@@ -205,10 +212,13 @@ def main() -> int:
     )
     parser.add_argument("--part", choices=PARTS, help="only the tests of this part")
     parser.add_argument("--name", help="only the tests whose name or alias contains or matches this")
+    parser.add_argument("--sample", type=int, metavar="DAY", help="only the scripts whose turn it is on this day")
     parser.add_argument("--sources", type=Path, default=Path(__file__).resolve().parents[2])
     args = parser.parse_args()
     chosen = select(known_tests(args.sources, args.build), set(args.tiers), args.name)
     chosen = [test for test in chosen if args.part in (None, test.part())]
+    if args.sample is not None:
+        chosen = sample(chosen, args.sample)
     if not chosen and args.part:
         parser.error(f"no selected test belongs to the part {args.part}")
     if not chosen:
@@ -218,7 +228,7 @@ def main() -> int:
     if args.action == "needs":
         print(*dict.fromkeys(need for test in chosen for need in test.needs), sep="\n")
         return 0
-    numbers = ctest_numbers(args.build, chosen, args.name is None and args.part is None)
+    numbers = ctest_numbers(args.build, chosen, args.name is None and args.part is None and args.sample is None)
     return 0 if run(args.sources, args.build, numbers, has_tiers=bool(args.tiers)) else 1
 
 

@@ -69,6 +69,15 @@ class Runner(unittest.TestCase):
             self.assertIn(test, self.says(0, "1 passed, 0 failed", "run", *flags))
         self.says(2, "no selected test belongs to the part servers", "run", "--tier=nightly", "--part=servers")
 
+    def test_the_samples_of_four_days_have_each_script_once_and_every_case(self):
+        scripts = "".join(f'rejoin_test("c: {n}" TIER default PACKAGES p{n} COMMAND true)\n' for n in range(9))
+        self.configure(scripts + "set(its_PACKAGES case)\nrejoin_record_needs(folder unit default)")
+        self.says(0, "2 passed, 0 failed", "run", "--sample=3")
+        (self.root / "tests/unit").mkdir()
+        (self.root / "tests/unit/x_test.cpp").write_text('TEST_CASE("quick") {}\n')
+        needs = "".join(self.says(0, "", "needs", f"--sample={day}") for day in range(7, 11)).split()
+        self.assertCountEqual(needs, ["target=tool", *["package=case"] * 4, *(f"package=p{n}" for n in range(9))])
+
     def test_aliases_and_paths_select_tests(self):
         self.configure(
             'rejoin_test("oracles/linux: tcp" TIER default PACKAGES linux COMMAND true)\n'
