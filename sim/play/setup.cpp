@@ -26,7 +26,8 @@ std::optional<std::uint64_t> seed_beyond_files(const sim::Override& change) {
 
 // Pasted into a terminal, such a character may be taken for a key, quoted or not.
 bool has_control(std::string_view text) {
-  return algo::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+  return algo::any_of(text,
+                      [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; });
 }
 
 }  // namespace
