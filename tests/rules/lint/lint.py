@@ -32,7 +32,7 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "rejo
 CPP_BASE = "8e797624d2f10a74b14b44a071f22bfbf77694b7"
 SCRIPT_BASE = "405f34eb8722d640a9c07bbcbe74f3e65b638471"
 CLANG_TIDY = "clang-tidy-22"
-TIDY_PASSED = "5153236dc1286b99e7c7e7f90f55ed40a8f17756"
+TIDY_PASSED = "3531bac258f640f6d26eaf541bdbfb2b0459fdab"
 RUFF_VERSION = "0.17.8"
 # These need libraries that may be missing. Without a compile command, only their format is checked.
 OPTIONAL_SOURCES = re.compile(r"bench/peers/(ns3|simgrid)\.cpp|scenarios/systems/libraft/.*")
