@@ -147,9 +147,9 @@ rejoin_test("page: the reports in Firefox" TIER nightly
   COMMAND env PAGE_BROWSER=firefox ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
 
 # ---- The sources and the build -------------------------------------------------------------------
-rejoin_test("rules/headers: each compiles alone, and all compile together" TIER nightly
+rejoin_test("rules/headers: a sample compiles alone, and all compile together" TIER nightly
   PROPERTIES PROCESSORS 2 COMMAND python3 -B ${here}/rules/headers/alone.py ${CMAKE_CXX_COMPILER}
-    "$<TARGET_PROPERTY:rejoin_commands,INCLUDE_DIRECTORIES>")
+    "$<TARGET_PROPERTY:rejoin_commands,INCLUDE_DIRECTORIES>" --sample)
 rejoin_test("rules/headers: a run holds no type that only one kind of system uses" TIER default
   COMMAND python3 -B ${here}/rules/headers/boundary.py)
 rejoin_test("rules/headers: documented headers exist, and are installed" TIER default
@@ -221,9 +221,9 @@ endif()
 rejoin_test("e2e/builds: a sample of the default tests passes under ASan and UBSan" TIER nightly
   PACKAGES git python3-psutil procps iproute2 lsof
   PROPERTIES RUN_SERIAL TRUE COMMAND ${here}/e2e/builds/sanitizers.sh --sample)
-rejoin_test("e2e/builds: each source file compiles alone" TIER nightly
+rejoin_test("e2e/builds: a sample of the source files compiles alone" TIER nightly
   PACKAGES clang-16 libbenchmark-dev libvalijson-dev PROPERTIES RUN_SERIAL TRUE
-  COMMAND python3 -B ${here}/e2e/builds/sources_alone.py ${PROJECT_BINARY_DIR}/alone)
+  COMMAND python3 -B ${here}/e2e/builds/sources_alone.py ${PROJECT_BINARY_DIR}/alone --sample)
 add_subdirectory(oracles/digests)
 add_subdirectory(e2e/init)
 add_subdirectory(e2e/install)

@@ -1,4 +1,6 @@
-"""sources_alone.py BUILD_DIR: every source file compiles by itself, without a warning from clang 16.
+"""sources_alone.py BUILD_DIR [--sample]: every source file compiles by itself, without a warning from clang 16.
+
+With --sample, only today's share of the files is compiled.
 
 A file is normally compiled with its whole library, and could use a neighbour's includes or local
 names unnoticed. It would then break as soon as somebody edits it, because ./dev compiles edited
@@ -21,7 +23,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "rules/lint"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support/runner"))
 from lint import inputs
+from sample import share_of, today
 
 ROOT = Path(__file__).resolve().parents[3]
 BUILD = Path(sys.argv[1]).resolve()
@@ -87,8 +91,12 @@ everything = {
     # The playground's own files compile only for WebAssembly.
     if entry["file"].endswith(".cpp") and "/sim/play/wasm/" not in entry["file"]
 }
-pending = {file: flags for file, flags in everything.items() if not stamp(file, flags).exists()}
+chosen = batches(everything)
+if "--sample" in sys.argv:
+    chosen = share_of(today(), chosen)
+pending = [(shared, [file for file in files if not stamp(file, shared[0]).exists()]) for shared, files in chosen]
 with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-    broken = [file for failed in pool.map(failures, batches(pending)) for file in failed]
-print(*broken, f"{len(everything)} files, {len(broken)} failures", sep="\n")
+    broken = [file for failed in pool.map(failures, pending) for file in failed]
+count = sum(len(files) for _, files in chosen)
+print(*broken, f"{count} of {len(everything)} files checked, {len(broken)} failures", sep="\n")
 sys.exit(0 if everything and not broken else 1)

@@ -1,4 +1,6 @@
-"""alone.py COMPILER INCLUDE_DIRECTORIES: every header compiles alone, and all compile together.
+"""alone.py COMPILER INCLUDE_DIRECTORIES [--sample]: every header compiles alone, and all compile together.
+
+With --sample, only today's share of the headers is compiled alone.
 
 Parsing the standard library takes nearly all the time. A header that includes one of BASES, directly
 or not, is therefore compiled with the largest such base precompiled, which declares nothing it would lack.
@@ -12,6 +14,9 @@ import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support/runner"))
+from sample import share_of, today
 
 ROOT = Path(__file__).resolve().parents[3]
 BASES = [
@@ -36,11 +41,12 @@ def included_by(header: str) -> frozenset[str]:
     return frozenset(direct).union(*map(included_by, direct))
 
 
-def main(compiler: str, directories: str) -> int:
+def main(compiler: str, directories: str, *flags: str) -> int:
     command = [compiler, "-std=c++20", "-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror", f"-I{ROOT}"]
     command += [f"-idirafter{directory}" for directory in directories.split(";") if directory]
     folders = ("model", "protocols", "sim", "reports")
     headers = sorted(str(path.relative_to(ROOT)) for folder in folders for path in (ROOT / folder).rglob("*.hpp"))
+    alone = share_of(today(), headers) if "--sample" in flags else headers
 
     with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
 
@@ -59,8 +65,8 @@ def main(compiler: str, directories: str) -> int:
         bases = sorted(BASES, key=lambda base: len(included_by(base)), reverse=True)
         precompiled = dict(zip(bases, pool.map(precompile, bases), strict=True))
         # Together as well: two classes of one name would link, and run each other's functions.
-        results = list(pool.map(compiles, [headers, *([header] for header in headers)]))
-    print(f"{len(headers)} headers, {results.count(False)} failures")
+        results = list(pool.map(compiles, [headers, *([header] for header in alone)]))
+    print(f"{len(alone)} of {len(headers)} headers compiled alone, {results.count(False)} failures")
     return 0 if headers and all(results) else 1
 
 

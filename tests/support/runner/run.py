@@ -15,6 +15,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
+from sample import share_of
+
 TIERS = ("default", "extended", "nightly", "campaign")
 # The parts of the nightly tier, by the start of a test's name. The first match applies.
 PARTS = {
@@ -26,7 +28,6 @@ PARTS = {
 }
 SKIPS = "support/runner/skips.txt"
 SLOWEST_SHOWN = 20
-SAMPLE_DAYS = 4
 STRING = r'"(?:[^"\\]|\\.)*"'
 CASE = re.compile(
     rf'^TEST_CASE(?:_FIXTURE)?\((?:\s*\w+,)?((?:\s*{STRING})+)(?:\s*\*\s*doctest::test_suite\("(\w+)"\))?',
@@ -108,12 +109,6 @@ def select(tests: list[Test], tiers: set[str], name: str | None) -> list[Test]:
     # A nightly test builds for minutes, so a common word must not select one by accident.
     chosen = [test for test in matching if test.tier in (tiers or {"default", "extended"})]
     return chosen if chosen or len(tiers) == 1 else matching
-
-
-def sample(tests: list[Test], day: int) -> list[Test]:
-    """Returns all doctest cases, and each other test once in SAMPLE_DAYS consecutive days."""
-    scripts = [test for test in tests if not test.file]
-    return [test for test in tests if test.file] + scripts[day % SAMPLE_DAYS :: SAMPLE_DAYS]
 
 
 def ctest_numbers(build: Path, chosen: list[Test], whole_tiers: bool) -> list[int]:
@@ -218,7 +213,8 @@ def main() -> int:
     chosen = select(known_tests(args.sources, args.build), set(args.tiers), args.name)
     chosen = [test for test in chosen if args.part in (None, test.part())]
     if args.sample is not None:
-        chosen = sample(chosen, args.sample)
+        scripts = [test for test in chosen if not test.file]
+        chosen = [test for test in chosen if test.file] + share_of(args.sample, scripts)
     if not chosen and args.part:
         parser.error(f"no selected test belongs to the part {args.part}")
     if not chosen:
