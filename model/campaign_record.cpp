@@ -60,7 +60,7 @@ std::vector<std::string> never_judged(const CampaignRecord& record) {
 namespace {
 
 std::string why_undecided(const CampaignRecord& record) {
-  if (record.scope.undecided.empty()) return {};
+  if (record.scope.undecided.empty()) return record.unfinished;
   for (const CheckupResult& each : record.checkup.incidents) {
     if (each.outcome == CheckupResult::Outcome::unknown)
       return record.scope.why_undecided() + "; the first undecided incident is " + each.name;
@@ -76,7 +76,7 @@ bool stays_undecided(const ReplayedFailure& saved) {
 }
 
 bool is_undecided(const CampaignRecord& record) {
-  return record.unknown != 0 || !record.undecided.empty() ||
+  return record.unknown != 0 || !record.undecided.empty() || !record.unfinished.empty() ||
          record.checkup.count(CheckupResult::Outcome::unknown) != 0 ||
          algo::any_of(record.replayed, stays_undecided);
 }

@@ -206,6 +206,7 @@ struct CampaignRecord {
   TreeMap<std::string, std::uint64_t> missed{};
   std::vector<std::string> warnings{};  // of runs: the first of each kind, after `seed N: `
   bool interrupted = false;             // by a signal
+  std::string unfinished{};             // why the time limit has left the verdict open, if it has
   VerdictScope scope{};
   std::uint64_t unknown = 0;  // seeds that neither passed nor failed
   std::uint64_t first_unknown = 0;

@@ -96,8 +96,9 @@ ExitStatus run_space(const EnumerateCommand& command, const sim::Space& space,
   print(!command.json ? enumeration_text(space, result) : enumeration_json(space, &result));
   if (result.trouble) return fail_with(error_text(*result.trouble), ExitStatus::own_failure);
   if (is_interrupted()) return ExitStatus::interrupted;
-  if (result.failed()) return ExitStatus::not_as_expected;
-  return result.progress.diverged != 0 ? ExitStatus::replays_differ : ExitStatus::as_expected;
+  if (result.progress.failed == 0 && result.progress.diverged != 0)
+    return ExitStatus::replays_differ;
+  return result.failed() ? ExitStatus::not_as_expected : ExitStatus::as_expected;
 }
 
 ExitStatus execute(const EnumerateCommand& command) {

@@ -239,9 +239,8 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
   if (progress.unknown != 0)
     verdict += "; in " + counted(progress.unknown, "schedule") + ", " + progress.why_unknown;
   if (const std::string& why = result.conclusion.reason.says; !why.empty()) verdict += "; " + why;
-  std::string word = reports::upper_case(enumerating::verdict_word(result));
-  if (word == "PASS" && !result.exhausted) word = "INCOMPLETE";
-  const Paint paint = result.failed() ? Paint::bad : result.exhausted ? Paint::good : Paint::warn;
+  const std::string word = reports::upper_case(enumerating::verdict_word(result));
+  const Paint paint = result.failed() ? Paint::bad : Paint::good;
   page.paragraph(fmt::format("{}: {} ({:.1f} s).", word, verdict, result.seconds), 0, 0, paint);
   if (progress.failed == 0) {
     const reports::ScopeReport scope{progress.checked, progress.scope, progress.ran, "schedules"};
@@ -258,7 +257,7 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
     page.paragraph("Resumed after " + counted(result.resumed_at, "schedule") + ".");
   }
   page.paragraph(enumerating::how_far(space, result));
-  if (result.exhausted && !result.failed()) {
+  if (!result.failed()) {
     page.paragraph(
         "This holds for these bounds and this seed, which fixes latencies, timeouts and how much "
         "unsynced data survives a crash.",

@@ -132,13 +132,14 @@ class Enumerator {
     const bool is_complete = progress_.ran == space_.size();
     const Expectation& expect = space_.origin().schedule.expect;
     const auto is_checked = [](const auto& each) { return each.second != 0; };
+    const bool is_interrupted = !is_complete && options_.interrupted();
     return {.unit = "schedule",
             .ran = progress_.ran,
             .stopped = out_.stopped,
-            // The report says how much of the space is left, so a partial result stands.
-            .is_interrupted = progress_.ran == 0 && options_.interrupted(),
+            .is_interrupted = is_interrupted,
             .has_failure = progress_.failed != 0,
-            .has_undecided = progress_.unknown != 0,
+            .has_undecided = progress_.unknown != 0 || (!out_.exhausted && !is_interrupted),
+            .why_undecided = out_.exhausted ? "" : "the enumeration is unfinished",
             .vacuous = progress_.vacuous,
             .first_vacuous = progress_.first_vacuous,
             .has_checked = expect.nothing || !expect.vacuous.empty() ||

@@ -62,6 +62,11 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     if (result_.record.stopped.empty() && !options_.runs_seeds)
       result_.record.stopped = "only the checkup was requested";
     if (result_.record.stopped.empty()) run_seeds();
+    if (result_.record.stopped.starts_with(kTimeLimitReached) && tally_.ran == 0) {
+      result_.record.unfinished =
+          "the time limit ended before any seed did; raise --max-time, or run only the checkup "
+          "with --runs 0";
+    }
     const SeedTally all = checkup_.fill(tally_, result_.record);
     if (const FeatureSpace* const features = scenario_.features()) {
       FeatureCoverage& coverage = result_.record.features;
@@ -211,11 +216,11 @@ class Fuzz final : public CampaignListener, public ChunkListener {
         (*last_result_ - seeds_started_) / ran * std::min<std::int64_t>(options_.jobs, ran);
     if (Clock::now() - *last_result_ <= kSlowdownMax * mean) return false;
     if (!limit_.is_over(options_.hang_wait)) return true;
-    own_warnings_.push_back(
-        "seed " + std::to_string(next_seed_) +
-        " was far slower than the others and may hang, but it counts as not run, because it had "
-        "not ended " +
-        rejoin::to_text(Duration(options_.hang_wait)) + " after the time limit");
+    const std::string seed = "seed " + std::to_string(next_seed_);
+    result_.record.unfinished = seed + " may hang";
+    own_warnings_.push_back(seed + " was far slower than the others, and had not ended " +
+                            rejoin::to_text(Duration(options_.hang_wait)) +
+                            " after the time limit");
     return false;
   }
 

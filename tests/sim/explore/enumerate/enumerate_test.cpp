@@ -189,6 +189,21 @@ TEST_CASE("a system that does not run the same way twice exhausts nothing" *
   CHECK(done.out.find("not exhausted: 5 of 5") != std::string::npos);
 }
 
+TEST_CASE("an enumeration that the time limit cuts short does not pass" *
+          doctest::test_suite("extended")) {
+  const Desk desk;
+  // A slow host needs more time to count the schedules.
+  Finished done;
+  for (const std::string limit : {"1s", "4s", "16s"}) {
+    done = desk.types("t0-t5 --depth 100 -j 1 --format json --max-time " + limit);
+    if (done.status != 2 && Json::parse(done.out)["ran"] != 0) break;
+  }
+  const Json report = Json::parse(done.out);
+  CHECK(report["ran"] < report["size"]);
+  CHECK(report["verdict"] == "unknown");
+  CHECK(done.status == 1);
+}
+
 TEST_CASE("what a file expects to break is no failure, unless --no-expect says so") {
   const Desk desk;
   const std::string flags = "t0-t5 --from T5 --reorders 1";

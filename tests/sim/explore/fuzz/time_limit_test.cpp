@@ -86,7 +86,29 @@ TEST_CASE("the wait for a seed that may hang has a bound, and the report names t
   const CampaignRecord record = search.run();
   CHECK(record.ran == 1);
   CHECK(record.failed + record.unknown == 0);
+  CHECK(verdict_of(record) == "unknown");
+  CHECK(why_inconclusive(record) == "seed 2 may hang");
   CHECK(has_warning(record, "seed 2 was far slower than the others"));
+}
+
+TEST_CASE("a search whose time ends between its checkup and its first seed does not pass") {
+  StuckSearch search;
+  const std::string file = search.scratch.write("checkup.yaml", R"(format: 1
+sync: rejoin-sync
+nemesis: { tolerates: [kills] }
+check: [replicas-converge]
+timeline: [{ write: key-1 }]
+incidents:
+  idle: { checkup: true, timeline: [{ write: key-1 }, { after: 1s, crash: node-3, for: 1s }] }
+)");
+  search.scenario = load_scenario(file, search.vocabulary).value();
+  search.options.runs_checkup = true;
+  const Bytes task = task_of_incident(search.scenario.checkup().at(0).variation);
+  search.replies[task] = trial_work(search.scenario, search.options.run)(task);
+  const CampaignRecord record = search.run();
+  CHECK(record.checkup.count(CheckupResult::Outcome::pass) == 1);
+  CHECK(verdict_of(record) == "unknown");
+  CHECK(why_inconclusive(record).starts_with("the time limit ended before any seed did"));
 }
 
 TEST_CASE("a failure behind an endless seed is saved, although none of its later runs ends" *
