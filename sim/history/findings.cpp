@@ -15,6 +15,11 @@ void sort_by(Ops& ops, std::uint64_t Op::*moment) {
   algo::stable_sort(ops, [moment](const Op* a, const Op* b) { return a->*moment < b->*moment; });
 }
 
+// Weak isolation lets a transaction see a change that began after it had ended.
+bool shows(const Datum& output, const Datum& written) {
+  return !output.is_nil() && (output == written || algo::count(output.items(), written) != 0);
+}
+
 }  // namespace
 
 void sort_by_completion(Ops& ops) {
@@ -29,6 +34,39 @@ TreeMap<Datum, Ops> ops_by_key(const History& history) {
 
 std::string key_text(const Datum& key) {
   return key.is_nil() ? "" : to_plain(key);
+}
+
+Report vacuous_if_unread(const History& history, Report report) {
+  struct Uses {
+    bool is_changed = false;
+    const Op* last_reader = nullptr;  // by completion
+    Datum output{};
+  };
+  TreeMap<std::string, Uses> keys;
+  bool has_acknowledged = false;
+  for (const Op& op : history.operations) {
+    if (op.outcome == Outcome::failed || op.direct) continue;
+    for (const MicroOp& each : op.micro_ops) {
+      auto& [is_changed, reader, output] = keys[key_text(each.key)];
+      const bool is_ok = op.outcome == Outcome::ok;
+      const bool reads = is_ok && (each.function == "read" || each.function == "cas");
+      if (reads && is_changed) return report;
+      if (each.function != "read" && each.output != Datum::boolean(false)) {
+        if (reader != nullptr && (!completes_before(*reader, op) || shows(output, each.input)))
+          return report;
+        is_changed = true;
+        has_acknowledged = has_acknowledged || is_ok;
+      }
+      if (!reads || (reader != nullptr && reader->end >= op.end)) continue;
+      reader = &op;
+      output = each.output;
+    }
+  }
+  if (has_acknowledged && report.checked != 0 && report.violations.empty()) {
+    report.checked = 0;
+    report.why_unchecked = "no key was read after a change";
+  }
+  return report;
 }
 
 Violation* Findings::add(const Op& op, const std::string& code, std::string_view key,

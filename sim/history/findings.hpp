@@ -22,6 +22,10 @@ void sort_by_completion(Ops& ops);
 // A key for Violation::key. Empty for nil.
 [[nodiscard]] std::string key_text(const Datum& key);
 
+// For models with `read`. If changes were acknowledged, but no read or `cas` could have seen any
+// change, nothing could have shown a loss, and the report counts no check.
+[[nodiscard]] Report vacuous_if_unread(const History& history, Report report);
+
 class Findings {
  public:
   explicit Findings(const History& history) : history_(history) {}

@@ -28,7 +28,11 @@ inline constexpr std::string_view kOnlyKey = "register";
   return a.outcome != Outcome::unknown &&
          (a.end < b.call || (a.end == b.call && a.process == b.process && &a < &b));
 }
-// The same, and `a` succeeded.
+// Whether `b` was invoked after `a`, and not merely at the same moment.
+[[nodiscard]] inline bool begins_before(const Op& a, const Op& b) {
+  return a.call < b.call || completes_before(a, b);
+}
+// Whether `a` had succeeded when `b` was invoked.
 [[nodiscard]] inline bool precedes(const Op& a, const Op& b) {
   return a.outcome == Outcome::ok && completes_before(a, b);
 }

@@ -58,7 +58,10 @@ std::vector<Violation> MergedReads::check(const std::vector<Entry>& entries,
   }
   const history::Workload* const model = history::Workloads::find(model_);
   CHECK_THAT(model != nullptr);
-  history::Report result = history::check(*model, plain, default_params(model->params()));
+  // The reads of other levels are checked separately, so these need not be the last ones.
+  Params params = default_params(model->params());
+  params.set("reads", std::string("all"));
+  history::Report result = history::check(*model, plain, params);
   count_judgement(result.checked);
   leave_undecided(result.undecided);
   return std::move(result.violations);

@@ -116,6 +116,8 @@ void WorkloadChecker::at_end(const World& /*world*/, MonotonicTime at, std::uint
   } else if (result_.undecided.empty()) {
     count_judgement(result_.checked);
   } else {
+    if (use_.workload->has_final && algo::none_of(history_.operations, &history::Op::is_final))
+      result_.undecided += " (no step of that model has `final: true`)";
     leave_undecided(result_.undecided);
   }
   for (Violation& violation : std::exchange(result_.violations, {})) {

@@ -14,6 +14,7 @@
 #include "sim/app/check/own_checker.hpp"
 #include "sim/app/check/retelling.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/history/linearizability/registers.hpp"
 #include "sim/scenario/parse/text.hpp"
 
 namespace rejoin::app {
@@ -215,6 +216,13 @@ class FileCheck {
       return error_text("`" + out_.file + "` has no times, and bounded-staleness is about time",
                         "no-stale-read needs none");
     }
+    const auto initial = options_.choices.settings.find("initial");
+    if (!to_retell_.empty() && initial != options_.choices.settings.end() &&
+        initial->second == history::registers::kUnknownInitial) {
+      return error_text(
+          "--check " + retold_invariants_.front() + " needs to know the initial values",
+          "give one value for all keys, or start the history with a write of each");
+    }
     for (const auto& [name, flag] : options_.flag_of) {
       bool is_known = false;
       bool is_used = false;
@@ -244,10 +252,13 @@ class FileCheck {
       out_.checked[invariant] -= report.checked;
       out_.vacuous[invariant] = "every change failed";
     }
-    if (!report.violations.empty() && check.params.has("reads") &&
-        check.params.get<std::string>("reads") == "auto" &&
+    if (check.params.has("reads") && check.params.get<std::string>("reads") == "auto" &&
         algo::none_of(check.history.operations, &history::Op::is_final)) {
-      out_.add_note("if the system is only eventually consistent, pass --final-reads");
+      if (!report.violations.empty()) {
+        out_.add_note("if the system is only eventually consistent, pass --final-reads");
+      } else if (!report.undecided.empty()) {
+        out_.add_note("to accept changes after the last read, pass --set reads=all");
+      }
     }
     if (!report.violations.empty() && check.history.place == history::History::Place::request) {
       out_.add_note("client-1/17 means the operation that began on line 17");

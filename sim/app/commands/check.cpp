@@ -182,7 +182,8 @@ Flags declare_flags() {
                 "checked only with --model or --check"},
                {"--checker-timeout", "DURATION",
                 "Wait this long for that program's verdict (default: 60s)"},
-               Flag{"--initial", "VALUE", "The initial value of every key (default: absent)"}
+               Flag{"--initial", "VALUE",
+                    "The initial value of every key, or :unknown if they differ (default: absent)"}
                    .repeatable(),
                {"--nil-unknown", "",
                 "Ignore reads that returned nil, as Knossos does, instead of treating them as not "

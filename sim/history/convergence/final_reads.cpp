@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/algo.hpp"
 #include "model/listing.hpp"
 #include "model/tree_map.hpp"
 
@@ -31,13 +32,28 @@ void find_last_change(Object& object) {
   }
 }
 
+// The acknowledged changes that began later than every read that had to be complete.
+std::uint64_t count_unread_changes(const Object& object) {
+  const Op* last = nullptr;
+  for (const Op* const op : object.operations) {
+    const bool is_complete =
+        is_read(*op) && op->outcome == Outcome::ok && (object.is_strict || object.is_final(*op));
+    if (is_complete) last = op;
+  }
+  return static_cast<std::uint64_t>(algo::count_if(object.operations, [last](const Op* op) {
+    return !is_read(*op) && op->outcome == Outcome::ok &&
+           (last == nullptr || objects::begins_before(*last, *op));
+  }));
+}
+
 }  // namespace
 
 ParamSpec reads_param() {
-  return param_spec("reads", ParamType::choice, "auto",
-                    "which reads must show every acknowledged change; auto: final if the history "
-                    "has final operations, else all",
-                    {"auto", "all", "final"});
+  return param_spec(
+      "reads", ParamType::choice, "auto",
+      "which reads must show every acknowledged change; auto: final if the history "
+      "has final operations, else all. Only `all` accepts changes after the last read",
+      {"auto", "all", "final"});
 }
 
 bool Object::is_final(const Op& read) const {
@@ -75,13 +91,10 @@ Report Checker::run(const Params& params) {
     const bool is_conclusive = check(object);
     std::uint64_t answered = 0;
     bool has_complete_read = false;
-    bool has_change = false;
     const auto first_change =
         std::ranges::find_if_not(object.operations, [](const Op* op) { return is_read(*op); });
     for (const Op* const op : object.operations) {
-      if (op->outcome != Outcome::ok) continue;
-      has_change = has_change || !is_read(*op);
-      if (!is_read(*op)) continue;
+      if (op->outcome != Outcome::ok || !is_read(*op)) continue;
       ++answered;
       const bool may_see_change =
           first_change == object.operations.end() || (*first_change)->call <= op->end;
@@ -91,12 +104,15 @@ Report Checker::run(const Params& params) {
       report_.checked += answered;
     } else if (has_complete_read) {
       report_.why_unchecked = "no change of a " + noun + " that was read is known to have happened";
-    } else if (!is_strict && has_change) {
-      unread.push_back(object.name);
     }
+    const std::uint64_t changes = reads == "all" ? 0 : count_unread_changes(object);
+    if (changes == 0) continue;
+    unread.push_back(has_complete_read ? count_text(changes, "acknowledged change") + " of " +
+                                             object.name + " came after its last read"
+                                       : "no final read of " + object.name + " succeeded");
   }
   if (!unread.empty()) {
-    std::string why = "no final read of " + unread.front() + " succeeded";
+    std::string why = unread.front();
     if (unread.size() > 1)
       why += " (likewise for " + count_text(unread.size() - 1, "other key") + ")";
     (report_.checked == 0 ? report_.why_unchecked : report_.undecided) = std::move(why);

@@ -37,7 +37,7 @@ struct Object {
 
 // Runs the checker of one object on each key, and applies the rules that sets and counters share:
 // 1. An object with an acknowledged change needs a successful final read, unless `reads` is `all`.
-//    Without one it is not counted, and the history does not pass.
+//    Without one, or with changes that began after its last read, the history does not pass.
 // 2. A node whose final reads all failed leaves the result of a run unknown. In a file it gets a
 //    note, because Jepsen and Maelstrom ignore such reads.
 class Checker {

@@ -68,8 +68,17 @@ class PlainValues {
     return draft_.fail_at(draft_.offset_of(event), "value", std::move(what), std::move(hint));
   }
 
+  // Some tests write the :value of a :cas as [key old new] instead of [key [old new]].
+  static Datum nested(const MicroOp& only, const Datum& value) {
+    const std::span<const Datum> parts = value.items();
+    if (only.function != "cas" || value.kind() != Datum::Kind::list || parts.size() != 3)
+      return value;
+    return Datum::list({parts[0], Datum::list({parts[1], parts[2]})});
+  }
+
   static bool is_tuple(const MicroOp& only) {
-    return is_pair(only.input) && (only.function != "cas" || is_pair(only.input.items()[1]));
+    const Datum input = nested(only, only.input);
+    return is_pair(input) && (only.function != "cas" || is_pair(input.items()[1]));
   }
 
   // jepsen.independent wraps every value as [key value], which looks like any other vector. But a
@@ -114,13 +123,15 @@ class PlainValues {
     const bool is_cas = bare->micro_ops.front().function == "cas";
     return fail(bare->call_line,
                 "this operation has no key, but others have one" +
-                    (keyed == nullptr ? "" : ": `" + to_edn(keyed->micro_ops.front().input) + "`"),
-                is_cas ? "with keys, the :value of a :cas is [key [old new]]"
+                    (keyed == nullptr ? "" : ", such as " + draft_.line_text(keyed->call_line)),
+                is_cas ? "with keys, the :value of a :cas is [key [old new]] or [key old new]"
                        : "either every :value is [key value], or none is");
   }
 
   bool split_tuples(Op& op) {
     MicroOp& only = op.micro_ops.front();
+    only.input = nested(only, only.input);
+    only.output = nested(only, only.output);
     only.key = only.input.items()[0];
     only.input = only.input.items()[1];
     if (only.output.is_nil()) return true;

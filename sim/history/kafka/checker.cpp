@@ -236,7 +236,6 @@ class Analysis {
     Client& client = clients_[op.process];
     if (client.session != op.session) client = {.session = op.session};
     const bool is_final = is_final_poll(op);
-    tried_final_poll_ = tried_final_poll_ || is_final;
     if (op.outcome == Outcome::failed) return;
     Index rebalanced;
     for (const MicroOp& each : op.micro_ops) {
@@ -374,7 +373,7 @@ class Analysis {
   // Polls may lag for any time, so only the final ones must reach the end of each log.
   void check_unseen() {
     std::uint64_t unchecked = 0;
-    bool was_cut_short = false;
+    bool is_unread = false;
     for (const auto& [key, log] : logs_) {
       for (const auto& [value, message] : log.messages) {
         if (!is_unpolled(message) || message.sender->outcome != Outcome::ok) continue;
@@ -384,7 +383,7 @@ class Analysis {
         const Op* const poll = was_asked_for ? log.exhausted.op : last_final_poll_;
         if (poll == nullptr || !completes_before(*message.sender, *poll)) {
           ++unchecked;
-          was_cut_short = was_cut_short || (poll == nullptr && tried_final_poll_);
+          is_unread |= poll == nullptr || objects::begins_before(*poll, *message.sender);
           continue;
         }
         findings_.add(*poll, "unseen", key,
@@ -394,10 +393,10 @@ class Analysis {
       }
     }
     const std::string sends = count_text(unchecked, "acknowledged send");
-    if (was_cut_short) {
-      findings_.report.undecided = "the final polls did not get as far as " + sends;
+    if (is_unread) {
+      findings_.report.undecided = "no final poll got as far as " + sends;
     } else if (unchecked > 0) {
-      findings_.note("the loss of " + sends + " cannot be ruled out without later final polls");
+      findings_.note(sends + " came too late for the final polls to check");
     }
   }
 
@@ -409,7 +408,6 @@ class Analysis {
   TreeSet<std::ptrdiff_t> proven_;  // the indices of operations: see find_committed
   const Op* last_send_ = nullptr;
   const Op* last_final_poll_ = nullptr;  // that succeeded, and names no offsets
-  bool tried_final_poll_ = false;
   bool has_subscribe_ = false;
 };
 

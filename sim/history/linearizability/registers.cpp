@@ -7,6 +7,7 @@
 #include "model/text/strings.hpp"
 #include "model/text/value_excerpt.hpp"
 #include "model/tree_map.hpp"
+#include "sim/history/findings.hpp"
 #include "sim/history/json.hpp"
 #include "sim/history/linearizability/appends.hpp"
 #include "sim/history/linearizability/search.hpp"
@@ -18,6 +19,8 @@ namespace {
 
 // A witness has every append that a read shows. Only the last ones are listed.
 constexpr std::size_t kAppendsShownMax = 8;
+// Stands for all initial values that no operation mentions.
+constexpr std::string_view kOtherValue = "(a value that no operation mentions)";
 
 CallKind kind_of(const Op& op) {
   const MicroOp& micro_op = op.micro_ops.front();
@@ -50,6 +53,7 @@ struct Rules {
   bool has_texts = false;
   Datum initial{};  // as `normal` returns it
   SearchLimits limits{};
+  bool is_initial_unknown = false;  // `initial` is then one guess
 
   [[nodiscard]] bool is_run() const { return history.place == History::Place::request; }
   [[nodiscard]] Datum normal(const Datum& value) const {
@@ -115,6 +119,67 @@ Register register_of(const Rules& rules, const objects::Operations& operations) 
   return out;
 }
 
+// The values with which a key may have begun, as `normal` returns them. Each is one that an
+// operation may have been the first to find, except for the last, which stands for all others.
+std::vector<Datum> initial_guesses(const Rules& rules, const objects::Operations& operations) {
+  std::vector<Datum> out;
+  const auto add = [&out](Datum value) {
+    if (algo::count(out, value) == 0) out.push_back(std::move(value));
+  };
+  TreeSet<std::string_view> suffixes;
+  for (const Op* const op : operations) {
+    if (kind_of(*op) == CallKind::append) suffixes.insert(op->micro_ops.front().input.as_text());
+  }
+  const Op* settled = nullptr;  // Once it has completed, the value is known.
+  for (const Op* const op : operations) {
+    const CallKind kind = kind_of(*op);
+    if (op->outcome == Outcome::failed || kind == CallKind::append || kind == CallKind::mismatch ||
+        (settled != nullptr && objects::precedes(*settled, *op)))
+      continue;
+    if (op->outcome == Outcome::ok && (settled == nullptr || op->end < settled->end)) settled = op;
+    if (kind == CallKind::write || (kind == CallKind::read && op->outcome != Outcome::ok)) continue;
+    const Datum found = rules.normal(sought_by(*op));
+    add(found);
+    const std::string_view text = found.as_text();
+    for (const std::string_view suffix : suffixes) {
+      for (auto at = text.find(suffix); at < text.size(); at = text.find(suffix, at + 1))
+        add(Datum::text(std::string(text.substr(0, at))));
+    }
+  }
+  add(Datum::text(std::string(kOtherValue)));
+  return out;
+}
+
+// Returns the first guess under which the key is linearizable, or else one that is undecided, or
+// else the one that explains the longest part of the history.
+Datum best_initial(Rules rules, const objects::Operations& operations) {
+  const std::vector<Datum> guesses = initial_guesses(rules, operations);
+  const auto register_from = [&](const Datum& guess) {
+    rules.initial = guess;
+    return register_of(rules, operations);
+  };
+  const Datum* out = nullptr;
+  for (const Datum& guess : guesses) {
+    const Register checked = register_from(guess);
+    const Linearizability verdict =
+        linearize(checked.calls, rules.limits, checked.extensions).verdict;
+    if (verdict == Linearizability::linearizable) return guess;
+    if (verdict == Linearizability::undecided) out = &guess;
+  }
+  if (out != nullptr) return *out;
+  std::uint64_t latest = 0;
+  out = &guesses.front();
+  for (const Datum& guess : guesses) {
+    const Register checked = register_from(guess);
+    const Witness witness = find_witness(checked.calls, rules.limits, checked.extensions);
+    const std::uint64_t broken = checked.operations[witness.breaker]->end;
+    if (broken <= latest) continue;
+    latest = broken;
+    out = &guess;
+  }
+  return *out;
+}
+
 // Describes a key that is not linearizable.
 class Explanation {
  public:
@@ -148,7 +213,11 @@ class Explanation {
     if (finds && !has_origin()) {
       add_origin(value, is_nothing, out);
     } else if (finds && !is_nothing && is_before_all_changes()) {
-      add_note(out, initial_value_hint(history_, value));
+      add_initial_hint(value, out);
+    }
+    if (rules_.is_initial_unknown) {
+      add_note(out,
+               "no initial value explains more of the history than " + value_text(rules_.initial));
     }
     if (!witness_.minimal) add_note(out, std::string(kNotMinimalText));
     return out;
@@ -325,8 +394,15 @@ class Explanation {
     } else if (!is_nothing && !is_several) {
       out.code = "unwritten-value";
       if (rules_.has_texts && !register_.extensions.empty()) return;
-      add_note(out, initial_value_hint(history_, value));
+      add_initial_hint(value, out);
     }
+  }
+
+  void add_initial_hint(const Datum& value, Violation& out) const {
+    if (rules_.is_initial_unknown) return;
+    add_note(out, initial_value_hint(history_, value) + "; if keys begin with different values, " +
+                      (rules_.is_run() ? "set it to " : "pass --set initial=") +
+                      std::string(kUnknownInitial));
   }
 
   const Rules& rules_;
@@ -344,10 +420,12 @@ Report check_keys(const History& history, const Params& params, bool has_texts,
   const auto& initial = params.get<std::string>("initial");
   rules.initial =
       has_texts ? Datum::text(initial == "nil" ? "" : initial) : initial_value(history, params);
+  rules.is_initial_unknown = initial == kUnknownInitial;
 
   Report out{.why_unchecked = "no register key was read"};
   std::uint64_t undecided = 0;
   for (const auto& [key, operations] : objects::by_key(history)) {
+    if (rules.is_initial_unknown) rules.initial = best_initial(rules, operations);
     const Register checked = register_of(rules, operations);
     if (!checked.was_observed) continue;
     out.checked += checked.calls.size();
@@ -369,7 +447,9 @@ Report check_keys(const History& history, const Params& params, bool has_texts,
 }  // namespace
 
 std::vector<ParamSpec> checker_params() {
-  return {param_spec("initial", ParamType::text, "nil", "the value of every key at the start"),
+  return {param_spec("initial", ParamType::text, "nil",
+                     "the value of every key at the start; with `:unknown`, each key of "
+                     "`register`, `cas-register` or `kv` may begin with any value"),
           param_spec("memory", ParamType::size, "128MiB",
                      "memory limit of the search for each key; beyond it the result is unknown")};
 }
@@ -406,7 +486,7 @@ std::string initial_value_hint(const History& history, const Datum& value) {
 }
 
 Report check_values(const History& history, const Params& params) {
-  return check_keys(history, params, false);
+  return checking::vacuous_if_unread(history, check_keys(history, params, false));
 }
 
 Report check_and_describe(const History& history, const Params& params, const Describe& describe) {
@@ -414,7 +494,7 @@ Report check_and_describe(const History& history, const Params& params, const De
 }
 
 Report check_texts(const History& history, const Params& params) {
-  return check_keys(history, params, true);
+  return checking::vacuous_if_unread(history, check_keys(history, params, true));
 }
 
 }  // namespace rejoin::sim::history::registers

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/history/linearizability/search.hpp"
@@ -20,6 +21,9 @@ inline constexpr Function kCas{
     .help = "input: [old, new]; output: nil or true if it swapped, false if it found another value",
     .changes = true,
     .may_decline = true};
+
+// As the parameter `initial`: each key begins with any one value.
+inline constexpr std::string_view kUnknownInitial = ":unknown";
 
 [[nodiscard]] std::vector<ParamSpec> checker_params();
 [[nodiscard]] std::vector<ParamSpec> generator_params();

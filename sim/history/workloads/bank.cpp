@@ -262,7 +262,7 @@ Report check_bank(const History& history, const Params& params) {
   for (const auto& [key, ops] : checking::ops_by_key(history)) {
     Audit(history, params, findings, checking::key_text(key)).check(ops);
   }
-  return findings.finish();
+  return checking::vacuous_if_unread(history, findings.finish());
 }
 
 std::string form_problem(const MicroOp& micro_op, bool of_output) {

@@ -251,7 +251,8 @@ std::string params_problem(const Params& params) {
      .check = check_logs,
      .example = "cluster: { system: { handler: python3 node.py } }\n"
                 "timeline:\n"
-                "  - { workload: { model: kafka, operations: 200 } }",
+                "  - { workload: { model: kafka, operations: 200 } }\n"
+                "  - { workload: { model: kafka, final: true } }",
      .blind_spot = "how far polls lag, as long as the final ones return every record"});
 
 }  // namespace

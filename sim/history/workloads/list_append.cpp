@@ -2,6 +2,7 @@
 // txn-list-append.
 #include <string>
 
+#include "sim/history/findings.hpp"
 #include "sim/history/transactions/accesses.hpp"
 #include "sim/history/transactions/checker.hpp"
 #include "sim/history/transactions/plugin.hpp"
@@ -60,8 +61,9 @@ std::string form_problem(const MicroOp& micro_op, bool of_output) {
          [](const Params& params) { return transactions::make_generator(params, "append"); },
      .check =
          [](const History& history, const Params& params) {
-           return transactions::check_lists(history, transactions::models_of(params),
-                                            transactions::search_steps_of(params));
+           return checking::vacuous_if_unread(
+               history, transactions::check_lists(history, transactions::models_of(params),
+                                                  transactions::search_steps_of(params)));
          },
      .example = "cluster: { system: { handler: python3 node.py } }\n"
                 "timeline:\n"

@@ -111,6 +111,8 @@ std::string params_problem(const Params& params) {
   const Duration lease = params.get<Duration>("lease");
   if (params.get<std::int64_t>("key_count") < 1) return "`key-count` must be at least 1";
   if (params.get<std::int64_t>("renewals") > kRenewalsMax) return "`renewals` must be at most 1000";
+  if (params.get<std::string>("initial") == registers::kUnknownInitial)
+    return "`initial` is one value for all locks; for different values, start with a write";
   if (lease % std::chrono::milliseconds(1) != Duration() || lease > std::chrono::hours(24 * 365)) {
     return "`lease` must be a whole number of milliseconds, and at most 365d";
   }

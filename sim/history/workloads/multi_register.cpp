@@ -230,13 +230,14 @@ Report check_groups(const History& history, const Params& params) {
   for (const auto& [group, ops] : groups_of(history))
     GroupCheck(history, params, ops, findings).run();
   algo::stable_sort(findings.report.violations, {}, &Violation::at);
-  return findings.finish();
+  return checking::vacuous_if_unread(history, findings.finish());
 }
 
 std::string params_problem(const Params& params) {
   const std::int64_t keys = params.get<std::int64_t>("key_count");
   if (keys < 1 || keys > 32) return "`key-count` must be from 1 to 32";
-  if (params.get<std::string>("initial").starts_with('{')) {
+  const auto& initial = params.get<std::string>("initial");
+  if (initial.starts_with('{') || initial == registers::kUnknownInitial) {
     return "`initial` is one value for all keys; for different values, start with a write";
   }
   return params.get<std::int64_t>("ops_per_group") < 2 ? "`ops-per-group` must be at least 2" : "";

@@ -88,6 +88,7 @@ class Inspection {
   }
 
   std::uint64_t unchecked = 0;  // elements that may still be in the queue
+  bool is_undrained = false;    // One of them was enqueued after the last look at the queue began.
   std::uint64_t excused = 0;    // elements that a dequeue with an unknown outcome may have removed
 
  private:
@@ -174,11 +175,10 @@ class Inspection {
           missing.push_back(acknowledged[i]);
         } else {
           ++unchecked;
+          is_undrained |=
+              emptied_ == nullptr || objects::begins_before(*emptied_, *acknowledged[i]);
         }
       }
-    }
-    if (has_final_ && emptied_ == nullptr && unchecked > 0) {
-      findings_.report.undecided = "the final dequeues did not reach the end of a queue";
     }
     // A dequeue may find nothing in error, but what begins after a drain explains nothing.
     const auto may_explain = [this](const Op* op) {
@@ -301,15 +301,20 @@ Report check_queues(const History& history, const Params& params) {
   findings.report.why_unchecked = "no dequeue succeeded";
   std::uint64_t unchecked = 0;
   std::uint64_t excused = 0;
+  bool is_undrained = false;
   for (const auto& [key, ops] : checking::ops_by_key(history)) {
     Inspection inspection(history, params, findings, checking::key_text(key));
     inspection.check(ops);
     unchecked += inspection.unchecked;
     excused += inspection.excused;
+    is_undrained |= inspection.is_undrained;
   }
-  if (unchecked > 0) {
-    findings.note("the loss of " + count_text(unchecked, "element") +
-                  " cannot be ruled out, because the queue was not drained afterwards");
+  const std::string elements = count_text(unchecked, "acknowledged element");
+  if (is_undrained && findings.report.checked != 0) {
+    findings.report.undecided =
+        "a queue was not drained at the end, so " + elements + " may be lost";
+  } else if (!is_undrained && unchecked > 0) {
+    findings.note(elements + " came too late for the last dequeue to check");
   }
   if (excused > 0) {
     findings.note("dequeues with an unknown outcome may have removed the " +
@@ -341,7 +346,8 @@ std::string form_problem(const MicroOp& micro_op, bool of_output) {
          "dequeues, only they can find it empty. Unlike in Jepsen, each dequeue with an unknown "
          "outcome accounts for one missing element. With `fifo`, an element must not overtake one "
          "that was acknowledged before its own enqueue began (`out-of-order`). The final "
-         "operations dequeue until every queue is empty.",
+         "operations dequeue until every queue is empty. A history that leaves elements in a queue "
+         "does not pass.",
      .functions = {{.name = "enqueue", .help = "key: a queue; input: an element", .changes = true},
                    {.name = "dequeue",
                     .help = "key: a queue; output: the removed element, or nil if it is empty",
@@ -369,9 +375,9 @@ std::string form_problem(const MicroOp& micro_op, bool of_output) {
      .check = check_queues,
      .example = "cluster: { system: { handler: python3 node.py } }\n"
                 "timeline:\n"
-                "  - { workload: { model: queue, operations: 200 } }",
-     .blind_spot = "the order of elements unless `fifo` is set, or a loss from a queue that is "
-                   "never drained or found empty"});
+                "  - { workload: { model: queue, operations: 200 } }\n"
+                "  - { workload: { model: queue, final: true } }",
+     .blind_spot = "the order of elements unless `fifo` is set"});
 
 }  // namespace
 }  // namespace rejoin::sim::history::queue

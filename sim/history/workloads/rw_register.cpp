@@ -2,6 +2,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/history/findings.hpp"
 #include "sim/history/transactions/accesses.hpp"
 #include "sim/history/transactions/checker.hpp"
 #include "sim/history/transactions/plugin.hpp"
@@ -26,11 +27,12 @@ Report check_transactions(const History& history, const Params& params) {
     const auto& value = params.get<std::string>(name);
     return value == "auto" ? Assume::if_implied : value == "true" ? Assume::always : Assume::never;
   };
-  return transactions::check_registers(history, transactions::models_of(params),
-                                       {.writes_follow_reads = assume("wfr_keys"),
-                                        .sequential = assume("sequential_keys"),
-                                        .linearizable = assume("linearizable_keys")},
-                                       transactions::search_steps_of(params));
+  Report report = transactions::check_registers(history, transactions::models_of(params),
+                                                {.writes_follow_reads = assume("wfr_keys"),
+                                                 .sequential = assume("sequential_keys"),
+                                                 .linearizable = assume("linearizable_keys")},
+                                                transactions::search_steps_of(params));
+  return checking::vacuous_if_unread(history, std::move(report));
 }
 
 [[maybe_unused]] const bool registered = add_workload(

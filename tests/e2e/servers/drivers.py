@@ -145,7 +145,7 @@ class Sql(Deployed):
                      + "check: [operations-succeed, no-stale-read]\n")
 
     def test_the_shipped_templates_pass_and_wrong_ones_fail(self):
-        timeline = loads("bank", "counter", "cas-register")
+        timeline = [*loads("bank", "counter", "cas-register"), "workload: { model: counter, final: true }"]
         self.passing(self.scenario(self.shipped, *timeline) + "check: [operations-succeed]\n")
         wrong = self.shipped.replace("-{amount}", "0").replace(" AND v = {old}::text", "")
         self.assertEqual(self.broken(self.scenario(wrong, *timeline)), {"balances-add-up", "linearizable"})

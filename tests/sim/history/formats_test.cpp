@@ -148,8 +148,19 @@ TEST_CASE("formats: a :key field or a tuple names an independent object") {
   expect(keyed + read("[:a 1]"), "register: pass");  // one register that holds pairs
   expect(keyed + ok("read", "[:a nil]", "[:b 1]"), "line 4: this is an answer for key `:b`");
   expect(keyed + ok("read", "[:a nil]", "1"), "line 4: this answer has no key");
-  CHECK(outcome(keyed + did("cas", "[:a 1 2]") + ok("read", "[:a nil]", "[:a 2]"))
-            .ends_with("[key [old new]]"));
+  expect(keyed + did("cas", "[1 2]") + ok("read", "[:a nil]", "[:a 2]"),
+         "line 3: this operation has no key, but others have one, such as line 5");
+}
+
+TEST_CASE("formats: with keys, a cas may be [key old new]") {
+  const std::string keyed = did("write", "[:a 1]");
+  const std::string reads = ok("read", "[:a nil]", "[:a 2]");
+  expect(keyed + did("cas", "[:a 1 2]") + reads, "cas-register: pass");
+  expect(keyed + did("cas", "[:a 3 2]") + reads, "cas-register: fail");
+  expect(keyed + did("cas", "[:b nil 2]") + reads, "cas-register: fail");
+  expect(keyed + ok("cas", "[:a 1 2]", "[:a 1 3]") + reads, "line 4: this ends with the :value");
+  expect(did("write", "1") + did("cas", "[:a 1 2]"),
+         "line 3: the :value of a :cas must be [old new]");
 }
 
 TEST_CASE("formats: registers, counters and sets in one history are checked key by key") {

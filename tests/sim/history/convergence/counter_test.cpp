@@ -27,8 +27,9 @@ TEST_CASE("counter: a strict read lies between the lowest and the highest possib
   for (std::int64_t value = 0; value < 15; ++value) {
     const bool fits = value >= 4 && value <= 11;
     // A later increment keeps it from being a final read.
-    CHECK(Script(script).ok(3, kRead, sum(value)).ok(0, by(1)).codes("counter") ==
-          (fits ? Codes{} : Codes{"wrong-sum"}));
+    CHECK(
+        Script(script).ok(3, kRead, sum(value)).ok(0, by(1)).codes("counter", {{"reads", "all"}}) ==
+        (fits ? Codes{} : Codes{"wrong-sum"}));
   }
   const Violation wrong = Script(script).ok(3, kRead, "[null]").check("counter").violations.at(0);
   CHECK(wrong.says ==
@@ -51,6 +52,12 @@ TEST_CASE("counter: with final reads, earlier reads may lag, but may not invent 
   CHECK(unmarked.codes("counter", {{"reads", "final"}}) == Codes{"vacuous"});
   CHECK(unmarked.ok(1, kRead, "[3]").codes("counter", {{"reads", "final"}}) == Codes{});
   CHECK(unmarked.codes("counter") == Codes{"wrong-sum"});
+}
+
+TEST_CASE("counter: increments after the last read leave the result unknown") {
+  Script script = Script().ok(0, by(2)).ok(1, kRead, "[2]").ok(0, by(1));
+  CHECK(script.codes("counter") == Codes{"unknown"});
+  CHECK(script.ok(1, kRead, "[3]").codes("counter") == Codes{});
 }
 
 TEST_CASE("counter: a final read is exactly one of the possible sums") {
@@ -113,7 +120,7 @@ TEST_CASE("counter: the generator uses every delta of its range, and a correct c
     deltas.insert(op.input.as_integer());
     if (op.function == "read") op.output = Datum::integer(total);
   });
-  CHECK(script.codes("counter") == Codes{});
+  CHECK(script.codes("counter", {{"reads", "all"}}) == Codes{});
   CHECK(deltas == TreeSet<std::int64_t>{-5, -4, -3, -2, -1, 0, 1, 2, 3, 4});
   const Workload& workload = *Workloads::find("counter");
   CHECK(workload.params_problem(params_of(workload, {{"min-delta", "0"}})) == "");

@@ -106,8 +106,30 @@ TEST_CASE("set: without a successful final read of each key, a history does not 
         Codes{"vacuous"});
 }
 
-TEST_CASE("set: duplicates and elements that no final read could check are noted") {
-  const Script script = two_adds().final_ok(2, kRead, "[[1,2,2]]").ok(0, request("add", "3"));
+TEST_CASE("set: additions after the last read of a set leave the result unknown") {
+  Script script = two_adds().ok(2, kRead, "[[1,2]]").ok(0, request("add", "3")).failed(2, kRead);
+  CHECK(script.codes("set") == Codes{"unknown"});
+  CHECK(script.check("set").undecided ==
+        "1 acknowledged change of the set came after its last read");
+  CHECK(script.codes("set", kAll) == Codes{});
+  CHECK(script.ok(2, kRead, "[[1,2,3]]").codes("set") == Codes{});
+  CHECK(script.unknown(0, request("add", "4")).failed(0, request("add", "5")).codes("set") ==
+        Codes{});
+  CHECK(script.ok(0, R"([["add",7,1]])").codes("set") == Codes{"unknown"});
+  CHECK(Script()
+            .invoke(2, kRead)
+            .ok(0, request("add", "1"))
+            .complete(2, Outcome::ok, "[[]]")
+            .codes("set") == Codes{"unknown"});
+  CHECK(two_adds().final_ok(2, kRead, "[[1,2]]").ok(0, request("add", "3")).codes("set") ==
+        Codes{"unknown"});
+}
+
+TEST_CASE("set: duplicates and elements that overlap the final read are noted") {
+  const Script script = two_adds()
+                            .invoke(0, request("add", "3"))
+                            .final_ok(2, kRead, "[[1,2,2]]")
+                            .complete(0, Outcome::ok);
   CHECK(script.codes("set") == Codes{});
   CHECK(script.check("set").notes.size() == 2);
 }
@@ -169,7 +191,7 @@ TEST_CASE("set: the generator adds the integers from 0, and a correct set passes
     if (op.function == "add") elements.push_back(op.input);
     if (op.function == "read") op.output = Datum::list(elements);
   });
-  CHECK(script.codes("set") == Codes{});
+  CHECK(script.codes("set", kAll) == Codes{});
   std::int64_t next = 0;
   for (const Op& op : script.history.operations) {
     if (op.micro_ops[0].function == "add") CHECK(op.micro_ops[0].input.as_integer() == next++);

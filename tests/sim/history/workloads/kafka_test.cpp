@@ -152,6 +152,7 @@ TEST_CASE("kafka: transactions may interleave their sends, but not poll each oth
             .invoke(1, R"([["send","k",1],["send","k",2]])")
             .ok(2, send_of(3), "[1]")
             .complete(1, Outcome::ok, "[0,2]")
+            .ok(3, kPoll, got("[0,1],[1,3],[2,2]"))
             .codes("kafka") == Codes{});
 }
 
@@ -166,12 +167,11 @@ TEST_CASE("kafka: polls may lag, but the final ones must reach the end") {
   const std::string start = got("[10,1],[20,2]");
   CHECK(sent().ok(2, kPoll, start).codes("kafka") == Codes{"unseen"});
   const Script lagging = sent().ok(2, kPoll, start).ok(1, send_of(4), "[40]");
-  CHECK(lagging.codes("kafka") == Codes{});
-  CHECK(lagging.check("kafka").notes.size() == 1);
+  CHECK(lagging.codes("kafka") == Codes{"unknown"});
 
   Script run = sent().ok(2, poll_from(0), start).ok(2, poll_from(21), "[{}]");
   run.history.place = History::Place::request;
-  CHECK(run.codes("kafka") == Codes{});
+  CHECK(run.codes("kafka") == Codes{"unknown"});
   run.invoke(2, poll_from(0), true).complete(2, Outcome::unknown);
   CHECK(run.codes("kafka") == Codes{"unknown"});
   run.final_ok(2, poll_from(0), start).final_ok(2, poll_from(21), "[{}]");
@@ -228,7 +228,10 @@ TEST_CASE("kafka: a violation names the records involved") {
 
 TEST_CASE("kafka: a client's sends get increasing offsets") {
   CHECK(sent().ok(1, send_of(4), "[25]").codes("kafka") == Codes{"nonmonotonic-send"});
-  CHECK(sent().ok(2, send_of(4), "[25]").codes("kafka") == Codes{});
+  CHECK(sent()
+            .ok(2, send_of(4), "[25]")
+            .ok(3, kPoll, got("[10,1],[20,2],[25,4],[30,3]"))
+            .codes("kafka") == Codes{});
   CHECK(Script().ok(1, R"([["send","k",1],["send","k",2]])", "[1,0]").codes("kafka") ==
         Codes{"int-nonmonotonic-send"});
   // A send that timed out may arrive after later ones, but not before earlier ones.
@@ -274,7 +277,7 @@ TEST_CASE("kafka: a correct store passes, whatever offsets it lists as committed
                             .seed = seed,
                             .steps = 400,
                             .has_final = seed % 3 != 0});
-    CHECK(run.codes() == Codes{});
+    CHECK(run.codes() == (seed % 3 != 0 ? Codes{} : Codes{"unknown"}));
   }
 }
 

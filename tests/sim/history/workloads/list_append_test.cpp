@@ -70,7 +70,7 @@ const std::vector<Case> kCases{
      "x+1; y+1; x=[1] y=[]; x=[1] y=[1]"},
     {"G2-item", "......x.x...x...x", "x=[] y+1; y=[] x+1", "x=[] y+1; y=[1] x+1"},
     {"G0-process", ".........xxxxxxxx", "@1 x+1 | @1 x+2 | x=[2,1]", "@1 x+1 | @1 x+2 | x=[1,2]"},
-    {"G1c-process", "..........xxx.xxx", "@1 x=[1] | @1 x+1", "@1 x=[] | @1 x+1"},
+    {"G1c-process", "..........xxx.xxx", "@1 x=[1] | @1 x+1", "@1 x=[] | @1 x+1 | @1 x=[1]"},
     {"G-single-process", "...........xx..xx", "@1 x+1 | @1 x=[]", "@1 ? x+1 | @1 x=[] | x=[1]"},
     {"G-nonadjacent-process", "...........xx..xx", "@1 x+1; @2 y+1 | @1 y=[]; @2 x=[]",
      "@1 x+1; @2 y+1 | @1 y=[1]; @2 x=[1]", {"G-single-realtime"}},

@@ -68,13 +68,21 @@ TEST_CASE("queue: an element is lost only if the queue was empty after its enque
   CHECK(Script().ok(1, kOne).ok(1, kOne).ok(2, kDrain, "[[1]]").codes("queue") == Codes{"lost"});
   CHECK(Script().unknown(1, kOne).ok(2, kTake).codes("queue") == Codes{});
   CHECK(Script().ok(1, kOne).ok(2, kTake).ok(2, kTake, "[1]").codes("queue") == Codes{});
-  CHECK(Script().invoke(2, kTake).ok(1, kOne).complete(2, Outcome::ok).codes("queue") == Codes{});
+  CHECK(Script().invoke(2, kTake).ok(1, kOne).complete(2, Outcome::ok).codes("queue") ==
+        Codes{"unknown"});
   Script cut_short;
   cut_short.ok(1, kOne).ok(2, kTake).invoke(2, kTake, true).complete(2, Outcome::failed);
   CHECK(cut_short.codes("queue") == Codes{"unknown"});
-  const Script undrained = Script().ok(2, kTake).ok(1, kOne);
-  CHECK(undrained.codes("queue") == Codes{});
-  CHECK(undrained.check("queue").notes.size() == 1);
+}
+
+TEST_CASE("queue: elements that are left in a queue make the result unknown") {
+  CHECK(Script().ok(2, kTake).ok(1, kOne).codes("queue") == Codes{"unknown"});
+  CHECK(Script().ok(1, kOne).ok(1, kTwo).ok(2, kTake, "[1]").codes("queue") == Codes{"unknown"});
+  CHECK(Script().ok(1, kOne).ok(2, kDrain, "[[1]]").ok(1, kTwo).codes("queue") == Codes{"unknown"});
+  const Script overlapping =
+      Script().invoke(1, kOne).ok(2, kDrain, "[[]]").complete(1, Outcome::ok);
+  CHECK(overlapping.codes("queue") == Codes{});
+  CHECK(overlapping.check("queue").notes.size() == 1);
 }
 
 TEST_CASE("queue: each dequeue with an unknown outcome accounts for one missing element") {
@@ -95,7 +103,7 @@ TEST_CASE("queue: with fifo, no element overtakes an earlier one") {
   CHECK(in_order(both().ok(3, kDrain, "[[1,2]]")) == Codes{});
   CHECK(in_order(both().ok(3, kDrain, "[[2,1]]")) == Codes{"out-of-order"});
   CHECK(in_order(both().ok(3, kTake, "[2]")) == Codes{"out-of-order"});
-  CHECK(in_order(both().unknown(3, kTake).ok(3, kTake, "[2]")) == Codes{});
+  CHECK(in_order(both().unknown(3, kTake).ok(3, kTake, "[2]").ok(3, kTake)) == Codes{});
   CHECK(in_order(both().ok(3, kTake, "[2]").unknown(3, kTake)) == Codes{"out-of-order"});
   const Script redelivered = both().unknown(3, kTake).ok(3, kTake, "[2]").ok(3, kTake, "[1]");
   CHECK(in_order(redelivered) == Codes{"out-of-order"});
@@ -122,10 +130,13 @@ TEST_CASE("queue: a correct store passes, and so does a redelivering one if that
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     const ToyOptions options{
         .model = "queue", .seed = seed, .steps = 300, .has_final = seed % 3 != 0};
+    const auto passes = [&options](const Codes& codes) {
+      return codes.empty() || (!options.has_final && codes == Codes{"unknown"});
+    };
     Queues correct(Bug::none);
-    CHECK(in_order(ToyRun(correct, options).script) == Codes{});
+    CHECK(passes(in_order(ToyRun(correct, options).script)));
     Queues redelivering(Bug::redelivers);
-    CHECK(in_order(ToyRun(redelivering, options).script, "true") == Codes{});
+    CHECK(passes(in_order(ToyRun(redelivering, options).script, "true")));
   }
 }
 
